@@ -43,6 +43,25 @@ static const struct rule {
     { FAILURE_LEADER_WITHOUT_QUORUM, .is_impossible = true, .is_optional = true },
 };
 
+/* Reports of these members replace a rule from messages. */
+static const struct {
+    enum failure_kind kind;
+    state_set needs; /* besides `term` */
+} message_rules[MESSAGE_RULE_COUNT] = {
+    [RULE_MAJORITY_VOTES] = { FAILURE_ELECTION_SAFETY, STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) },
+    [RULE_OWN_VOTE] = { FAILURE_ONE_VOTE, STATE_BIT(VOTED_FOR) },
+    [RULE_RISING_TERMS] = { FAILURE_MONOTONIC_TERM, 0 },
+    [RULE_MAJORITY_COMMIT] = { FAILURE_COMMIT_QUORUM,
+                               STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    [RULE_VOTE_FOR_NEWER] = { FAILURE_ELECTION_RESTRICTION,
+                              STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
+    [RULE_KEEP_ENTRIES] = { FAILURE_TRUNCATION, STATE_BIT(ROLE) | STATE_BIT(LOG) },
+    [RULE_TRUE_ACKS] = { FAILURE_STORE_FIRST, STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
+};
+
+#define MESSAGE_GAP_TEXT(name, text) text,
+static const char *const message_gaps[] = { MESSAGE_GAP_LIST(MESSAGE_GAP_TEXT) };
+
 state_set coverage_withdrawn(struct coverage coverage)
 {
     const state_set log = STATE_ANY_LOG | STATE_BIT(FIRST) | STATE_BIT(LAST) | STATE_BIT(SNAPSHOT) |
@@ -125,6 +144,15 @@ bool coverage_is_partial(struct coverage coverage)
            (coverage.problems & PROBLEMS_HIDING_REPORTS) != 0;
 }
 
+message_rule_set coverage_wants_message_rules(struct coverage coverage)
+{
+    message_rule_set wanted = 0;
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
+        if (!coverage_has(coverage, STATE_BIT(TERM) | message_rules[rule].needs))
+            wanted |= (message_rule_set)(1u << rule);
+    return program_has(coverage.program, DECLARES_TRAITS) ? wanted : 0;
+}
+
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
     if (program_has(other.program, HAS_PARTS))
@@ -136,6 +164,11 @@ void coverage_merge(struct coverage *sum, struct coverage other)
     sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
     sum->disk_gaps |= other.disk_gaps;
     steering_merge(&sum->steering, &other.steering);
+
+    /* the order of the runs must not matter */
+    sum->messages.checked |= other.messages.checked;
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
+        sum->messages.gaps[rule] = MAX_OF(sum->messages.gaps[rule], other.messages.gaps[rule]);
 }
 
 /* ---- text ---- */
@@ -180,6 +213,41 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
     coverage_name_members(out, missing);
     out_add(out,
             is_inspected ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
+}
+
+/* Return the rules that no run has checked, for this reason. */
+static message_rule_set rules_with_gap(const struct message_coverage *messages,
+                                       enum message_gap gap)
+{
+    message_rule_set found = 0;
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
+        if (messages->gaps[rule] == gap) found |= (message_rule_set)(1u << rule);
+    return found & (message_rule_set)~messages->checked;
+}
+
+static void name_message_rules(struct out *out, message_rule_set set)
+{
+    for (; set != 0; set &= set - 1)
+        out_add(out, "%s%s", failure_name(message_rules[__builtin_ctz(set)].kind),
+                (set & (set - 1)) != 0 ? ", " : "");
+}
+
+void coverage_describe_messages(struct out *out, const struct message_coverage *messages)
+{
+    if (rules_with_gap(messages, MESSAGE_GAP_NONE) == ALL_MESSAGE_RULES) return;
+
+    out_add(out, "checked from messages: %s", messages->checked == 0 ? "no rule" : "");
+    name_message_rules(out, messages->checked);
+    for (enum message_gap gap = MESSAGE_GAP_NONE + 1; gap < MESSAGE_GAP_COUNT; gap++) {
+        message_rule_set unchecked = rules_with_gap(messages, gap);
+        if (unchecked == 0) continue;
+
+        if (unchecked != ALL_MESSAGE_RULES) {
+            out_add(out, "; not ");
+            name_message_rules(out, unchecked);
+        }
+        out_add(out, ", because %s", message_gaps[gap]);
+    }
 }
 
 static void begin_clause(struct out *out)
@@ -276,6 +344,9 @@ const char *coverage_describe_in_full(struct coverage coverage, char text[COVERA
 #define PROBLEM_KEY(name, number, text) [number] = #name,
 static const char *const problem_keys[] = { NODE_PROBLEM_LIST(PROBLEM_KEY) };
 
+#define MESSAGE_GAP_KEY(name, text) #name,
+static const char *const message_gap_keys[] = { MESSAGE_GAP_LIST(MESSAGE_GAP_KEY) };
+
 static json_t *members_json(state_set members)
 {
     json_t *names = json_array();
@@ -283,6 +354,33 @@ static json_t *members_json(state_set members)
         if (members >> member & 1)
             json_array_append_new(names, json_string(state_member_names[member]));
     return names;
+}
+
+/* Each rule from messages has true, or the reason why it was not checked. */
+static json_t *messages_json(const struct message_coverage *messages)
+{
+    json_t *object = json_object();
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
+        const char *name = failure_name(message_rules[rule].kind);
+        if (messages->checked >> rule & 1) json_object_set_new(object, name, json_true());
+        else if (messages->gaps[rule] != MESSAGE_GAP_NONE)
+            json_object_set_new(object, name, json_string(message_gap_keys[messages->gaps[rule]]));
+    }
+    return object;
+}
+
+static struct message_coverage messages_from_json(const json_t *object)
+{
+    struct message_coverage messages = { 0 };
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
+        const json_t *value = json_object_get(object, failure_name(message_rules[rule].kind));
+        if (json_is_true(value)) messages.checked |= (message_rule_set)(1u << rule);
+
+        for (enum message_gap gap = 0; gap < MESSAGE_GAP_COUNT && json_is_string(value); gap++)
+            if (strcmp(json_string_value(value), message_gap_keys[gap]) == 0)
+                messages.gaps[rule] = gap;
+    }
+    return messages;
 }
 
 void coverage_to_json(struct coverage coverage, json_t *object)
@@ -304,6 +402,7 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     if (coverage.is_simulated) json_object_set_new(object, "simulated", json_true());
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
+    json_object_set_new(object, "from_messages", messages_json(&coverage.messages));
 
     json_t *faults = json_object();
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
@@ -326,6 +425,7 @@ struct coverage coverage_from_json(const json_t *object)
     struct coverage coverage = { .program = names != NULL ? PROGRAM_NODE : PROGRAM_OWN };
     if (json_is_true(json_object_get(object, "servers"))) coverage.program = PROGRAM_SERVER;
     coverage.is_simulated = json_is_true(json_object_get(object, "simulated"));
+    coverage.messages = messages_from_json(json_object_get(object, "from_messages"));
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));

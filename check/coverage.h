@@ -12,6 +12,7 @@
 #include "base/raft/steering.h"
 #include "base/results/disk_gap.h"
 #include "base/results/failure.h"
+#include "base/results/message_rule.h"
 #include "base/text.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
@@ -25,6 +26,7 @@ struct coverage {
     bool is_simulated;    /* all reports and messages were seen in their real order */
     bool only_elects;     /* all runs were of a lab's part A, in which Ringside looks for no log */
     struct steering steering; /* of a user's nodes, in one run */
+    struct message_coverage messages;
 };
 
 /* The members that turn on the rules `configuration` and `pre-vote`. */
@@ -69,12 +71,17 @@ static inline uint32_t coverage_election_ms(const struct coverage *coverage)
     uint32_t stated_ms = coverage->steering.election_max_ms;
     return stated_ms != 0 ? stated_ms : coverage->election_ms;
 }
+/* Return the rules that must come from messages, because the reports do not cover them. */
+message_rule_set coverage_wants_message_rules(struct coverage coverage);
 void coverage_merge(struct coverage *sum, struct coverage other);
 
 /* Append the names of members: "`role`, `commit` and `log`". */
 void coverage_name_members(struct out *out, state_set members);
 /* Append why the `missing` members are unknown, and which document says more. */
 void coverage_explain_missing(struct out *out, struct coverage coverage, state_set missing);
+/* Append which rules were checked from messages, and why others were not. Append nothing if no rule
+ * needs them. */
+void coverage_describe_messages(struct out *out, const struct message_coverage *messages);
 /* Say in one line which rules were not checked, and what enables them. Return `text`, which is
  * empty if there are none. For a lab, omit the rules that no node can have checked, because the
  * student can do nothing about them. */

@@ -168,6 +168,18 @@
     X(VOTERS_DIFFER, 153, CONFIGURATION, USUAL)                                                    \
     X(PEER_DIED, 154, UNMET_EXPECTATION, USUAL)                                                    \
     X(REPORTS_LATE, 155, PROTOCOL_ERROR, USUAL)                                                    \
+    /* These come from messages (cluster/sim/checks/message_rules.h). */                           \
+    X(LEADS_WITHOUT_GRANTS, 159, ELECTION_SAFETY, USUAL)                                           \
+    X(GRANTS_OWN_VOTE, 160, ONE_VOTE, USUAL)                                                       \
+    X(LEADS_AFTER_GRANT, 161, ONE_VOTE, USUAL)                                                     \
+    X(ACTS_IN_OLD_TERM, 162, MONOTONIC_TERM, USUAL)                                                \
+    X(STANDS_IN_OLD_TERM, 163, MONOTONIC_TERM, USUAL)                                              \
+    X(SENDS_EARLY_COMMIT, 164, COMMIT_QUORUM, USUAL)                                               \
+    X(SENDS_OLD_COMMIT, 165, COMMIT_QUORUM, USUAL)                                                 \
+    X(GRANTS_TO_OLDER_LOG, 166, ELECTION_RESTRICTION, USUAL)                                       \
+    X(STANDS_WITHOUT_ENTRY, 167, TRUNCATION, USUAL)                                                \
+    X(RESTARTS_WITHOUT_ENTRY, 168, STORE_FIRST, USUAL)                                             \
+    X(ACKNOWLEDGES_UNSEEN, 169, STORE_FIRST, USUAL)                                                \
     X(FROM_LATER_VERSION, 156, UNKNOWN, USUAL)
 #define VIOLATION_ENUM(name, number, ...) VIOLATION_##name = (number),
 enum violation_reason : uint32_t {

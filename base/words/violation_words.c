@@ -13,6 +13,31 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_TWO_LEADERS] = "peer {peer} and peer {other} have both led term {term}",
     [VIOLATION_TWO_SENDERS] =
         "peer {other} and peer {peer} have both sent AppendEntries in term {term}",
+    [VIOLATION_LEADS_WITHOUT_GRANTS] =
+        "peer {peer} sends AppendEntries in term {term}, but has only the votes of {peers.set}; "
+        "{needed} of {total} are needed",
+    [VIOLATION_GRANTS_OWN_VOTE] = "peer {peer} grants its vote to {other} in term {term}, in which "
+                                  "it has asked for votes itself",
+    [VIOLATION_LEADS_AFTER_GRANT] = "peer {peer} sends AppendEntries in term {term}, in which it "
+                                    "has granted its vote to {other}",
+    [VIOLATION_ACTS_IN_OLD_TERM] = "peer {peer} votes, acknowledges or leads in term {term}, but "
+                                   "has already done so in term {other_term}",
+    [VIOLATION_STANDS_IN_OLD_TERM] =
+        "peer {peer} asks for votes in term {term} after a restart, but had already voted, "
+        "acknowledged or led in term {other_term}",
+    [VIOLATION_SENDS_EARLY_COMMIT] = "peer {peer} calls {entry} committed, but only {peers.set} "
+                                     "can have it; {needed} of {total} are needed",
+    [VIOLATION_SENDS_OLD_COMMIT] = "peer {peer} calls {entry} committed in term {term}, before an "
+                                   "entry of that term can have reached a majority",
+    [VIOLATION_GRANTS_TO_OLDER_LOG] = "peer {peer} has acknowledged {entry}, but grants its vote "
+                                      "in term {term} to {other}, whose request shows an older log",
+    [VIOLATION_STANDS_WITHOUT_ENTRY] = "peer {peer} has acknowledged {entry}, but its request for "
+                                       "votes in term {term} shows a log without it",
+    [VIOLATION_RESTARTS_WITHOUT_ENTRY] =
+        "peer {peer} has acknowledged {entry}, but after a restart, its request for votes in term "
+        "{term} shows a log without it",
+    [VIOLATION_ACKNOWLEDGES_UNSEEN] = "peer {peer} acknowledges the log of peer {other} up to "
+                                      "index {index}, but has not received all of it in order",
     [VIOLATION_TOO_FEW_VOTES] =
         "peer {peer} became leader of term {term} with {count.votes}; {needed} of {total} are "
         "needed",

@@ -21,6 +21,9 @@ struct encoded_packet {     /* a packet as bytes */
 
 /* Return a copy, including any attachment. The caller owns it. */
 struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
+/* Add bytes to the end of the attachment. Return the packet, which may move. */
+struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *bytes,
+                                     size_t count);
 /* Remove and return the first packet of a list, which must not be empty. The caller owns it. */
 struct encoded_packet *packet_take_first(struct encoded_packet **list);
 

@@ -5,6 +5,7 @@
 #include "base/exit_code.h"
 #include "cluster/sim/checks/leader_checks.h"
 #include "cluster/sim/checks/machine_checks.h"
+#include "cluster/sim/checks/message_rules.h"
 #include "host/disk/crash_search.h"
 #include "node/entry_text.h"
 
@@ -553,6 +554,9 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
 static err_t damage_node(struct machine *machine, enum disk_damage damage)
 {
     struct virtual_nodes *nodes = machine->world->nodes;
+    struct message_rules *rules = machine->world->oracle.message_rules;
+    if (rules != NULL) message_rules_stop(rules, MESSAGE_GAP_DAMAGE);
+
     if (damage == DAMAGE_WIPE) return virtual_nodes_wipe(nodes, machine->id);
     return virtual_nodes_corrupt(nodes, machine->id, damage == DAMAGE_SNAPSHOT);
 }
@@ -681,6 +685,8 @@ void machine_start(struct machine *machine)
     boot.local_ns = machine_local_ns(machine, world->now_ns);
     boot.random = rng_next(&world->rng);
 
+    if (world->oracle.message_rules != NULL)
+        message_rules_restart(world->oracle.message_rules, machine->id);
     machine->starts++;
     machine->commit_seen = 0;
     err_t err = driver_of(machine)->start(machine, &boot);

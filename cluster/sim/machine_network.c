@@ -5,6 +5,7 @@
 #include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/leader_checks.h"
 #include "cluster/sim/checks/machine_checks.h"
+#include "cluster/sim/checks/message_rules.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -195,6 +196,42 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
     }
 }
 
+/* The facts travel at the end of the packet, so that no copy of it needs to be read again. */
+static struct encoded_packet *check_sent_rpc(struct world *world, const struct packet *packet,
+                                             struct encoded_packet *encoded)
+{
+    const struct frame *frame = &packet->frame;
+    if (frame->kind != MESSAGE_NODE) return encoded;
+
+    if (world->observer.each_packet != NULL)
+        world->observer.each_packet(world->observer.context, packet, false);
+    if (world->oracle.message_rules == NULL) return encoded;
+
+    CHECK(packet->reading != NULL);
+    message_rules_send(world->oracle.message_rules, frame->from, frame->to, packet->reading,
+                       world->now_ns);
+    return packet_attach(encoded, &packet->reading->facts, sizeof(packet->reading->facts));
+}
+
+static void check_read_rpc(struct world *world, const struct packet *packet,
+                           const struct encoded_packet *encoded)
+{
+    const struct frame *frame = &packet->frame;
+    if (frame->kind == MESSAGE_NODE && world->observer.each_packet != NULL)
+        world->observer.each_packet(world->observer.context, packet, true);
+
+    struct message_rules *rules = world->oracle.message_rules;
+    if (rules == NULL) return;
+    if (frame->kind == MESSAGE_CHANGE_REQUEST) message_rules_stop(rules, MESSAGE_GAP_MEMBERS);
+    if (frame->kind != MESSAGE_NODE) return;
+
+    struct rpc_facts facts;
+    CHECK(encoded->attached_bytes >= sizeof(facts));
+    size_t at = encoded->length + encoded->attached_bytes - sizeof(facts);
+    memcpy(&facts, (const uint8_t *)encoded->bytes + at, sizeof(facts));
+    message_rules_receive(rules, frame->from, frame->to, &facts);
+}
+
 static void net_send(void *state, struct packet *packet)
 {
     struct machine *machine = state;
@@ -210,6 +247,7 @@ static void net_send(void *state, struct packet *packet)
         encode_packet(&machine->world->network, packet, machine->world->now_ns);
     struct knowledge *knowledge = machine->world->oracle.knowledge;
     if (knowledge != NULL) encoded = knowledge_send(knowledge, encoded);
+    encoded = check_sent_rpc(machine->world, packet, encoded);
 
     if (machine->pending_save == NULL) machine_send(machine, encoded);
     else DL_APPEND(machine->outbox, encoded); /* wait for the write (MC1) */
@@ -233,6 +271,7 @@ static bool net_receive(void *state, struct packet *packet)
 
         struct knowledge *knowledge = machine->world->oracle.knowledge;
         if (knowledge != NULL) knowledge_receive(knowledge, machine->last_received);
+        check_read_rpc(machine->world, packet, machine->last_received);
         leader_checks_receive(machine, &packet->frame);
         return true;
     }

@@ -3,8 +3,10 @@
 #include "cluster/sim/runner.h"
 
 #include "base/memory_check.h"
+#include "cluster/sim/checks/calm_run.h"
 #include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/machine_checks.h"
+#include "cluster/sim/checks/message_rules.h"
 #include "cluster/sim/given_disk.h"
 #include "cluster/sim/memory_limit.h"
 #include "cluster/sim/sim_backend.h"
@@ -113,6 +115,8 @@ static void collect_result(const struct plan *plan, struct run_result *result)
     result->hash = world->hash;
     result->end_ns = world->now_ns;
     result->coverage = sim_backend_coverage(world);
+    if (world->oracle.message_rules != NULL)
+        result->coverage.messages = message_rules_coverage(world->oracle.message_rules);
     result->ignored = run.ignored;
     result->reach =
         reach_of(world->situations.reached,
@@ -195,6 +199,26 @@ static size_t count_crash_lines(const struct plan *plan)
     return count;
 }
 
+static void report_to_oracle(void *oracle, enum message_rule rule,
+                             const struct violation *violation)
+{
+    UNUSED(rule);
+    oracle_report(oracle, violation);
+}
+
+static void attach_message_rules(struct virtual_nodes *nodes, const struct plan *plan)
+{
+    const struct rpc_dialect *dialect = virtual_nodes_dialect(nodes);
+    if (dialect->coverage.checked == 0) return;
+
+    struct oracle *oracle = &run.world.oracle;
+    oracle->message_rules = message_rules_new(
+        &(struct message_rules_config){ dialect, run.world.slots, report_to_oracle, oracle });
+
+    bool has_spares = plan->settings.voters != 0 && plan->settings.voters < run.world.slots;
+    if (has_spares) message_rules_stop(oracle->message_rules, MESSAGE_GAP_MEMBERS);
+}
+
 /* Add the parts that need processes or files: a user's nodes, and the real journal. */
 static void attach_system(const struct runner_config *config, const struct plan *plan)
 {
@@ -206,6 +230,7 @@ static void attach_system(const struct runner_config *config, const struct plan 
         virtual_nodes_begin(config->nodes, config->is_fresh);
         run.world.crash_search = xcalloc(1, sizeof(*run.world.crash_search));
         run.world.crash_search->lines = count_crash_lines(plan);
+        attach_message_rules(config->nodes, plan);
     }
     if (config->nodes != NULL && !config->is_probe)
         virtual_nodes_allow_buggify(config->nodes, plan->seed);
@@ -327,6 +352,9 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     run_world(config, plan, tap, outcome);
     if (config->nodes == NULL) return;
 
+    const struct message_coverage *calm = &virtual_nodes_dialect(config->nodes)->coverage;
+    if (calm->checked == 0) outcome->coverage.messages = *calm;
+
     collect_points(virtual_nodes_buggify(config->nodes), outcome);
     virtual_nodes_warnings(config->nodes, outcome->end != PLAN_DONE, &outcome->caveats);
     outcome->coverage.disk_gaps = virtual_nodes_disk_gaps(config->nodes);
@@ -363,22 +391,23 @@ bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
     return result.end != PLAN_UNSAFE;
 }
 
-static void write_once(struct virtual_nodes *nodes, uint32_t peers, const char *ending)
+static void write_once(struct virtual_nodes *nodes, uint32_t peers, const char *ending,
+                       struct run_result *outcome)
 {
     char text[160];
     struct plan plan;
     struct parse_error error;
-    struct run_result outcome;
     snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0%s\n", peers, ending);
     CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
-    run_probe(nodes, &plan, &outcome);
+    run_probe(nodes, &plan, outcome);
     plan_free(&plan);
 }
 
-static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)
+static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers,
+                                        struct run_result *outcome)
 {
-    write_once(nodes, peers, "");
+    write_once(nodes, peers, "", outcome);
 
     uint64_t file_bytes = 0;
     for (uint32_t id = 1; id <= peers; id++) file_bytes += virtual_nodes_file_bytes(nodes, id);
@@ -391,16 +420,56 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
 
     struct node_storage storage = virtual_nodes_storage(nodes, peers);
     if (node_traits_need_restart(&traits, storage)) {
-        write_once(nodes, peers, " expect any result\n" PROBE_RESTART);
+        write_once(nodes, peers, " expect any result\n" PROBE_RESTART, &(struct run_result){ 0 });
         storage.keeps_state = virtual_nodes_storage(nodes, peers).keeps_state;
     }
     node_traits_infer_volatile(&traits, storage);
     return traits;
 }
 
+/* The only fault forces an election while all logs are equal. The waits fit election timeouts of
+ * 4 s, which Maelstrom's tutorial has. */
+static void learn_dialect(struct virtual_nodes *nodes, uint32_t peers, struct coverage coverage)
+{
+    enum { USUAL_TIMEOUT_MS = 4000 };
+    uint32_t unit_ms = MAX_OF(coverage.election_ms, (uint32_t)USUAL_TIMEOUT_MS);
+    char text[256];
+    snprintf(
+        text, sizeof(text),
+        "cluster %u preset fast\nput 0 0 expect any result\nput 0 1 expect any result\nwait %ums\n"
+        "cut all > all\nwait %ums\nheal\nwait %ums\nput 0 2 expect any result\nwait %ums\n",
+        peers, unit_ms * 3 / 4, unit_ms * 2, unit_ms * 3 / 2, unit_ms * 3 / 4);
+
+    struct plan plan;
+    struct parse_error error;
+    CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+
+    struct calm_run calm = { 0 };
+    struct runner_config config = { .nodes = nodes,
+                                    .is_probe = true,
+                                    .observer = { .each_packet = calm_run_add, .context = &calm } };
+    struct run_result result;
+    runner_run(&config, &plan, NULL, &result);
+    plan_free(&plan);
+
+    coverage_merge(&coverage, result.coverage);
+    calm_run_learn(&calm, peers, coverage, virtual_nodes_dialect(nodes));
+    calm_run_clear(&calm);
+}
+
 struct node_traits runner_probe(struct virtual_nodes *nodes)
 {
-    enum { USUAL_PEERS = 3 };
-    struct node_traits traits = probe_cluster(nodes, USUAL_PEERS);
-    return traits.peers_min > USUAL_PEERS ? probe_cluster(nodes, traits.peers_min) : traits;
+    uint32_t peers = 3;
+    struct run_result result;
+    *virtual_nodes_dialect(nodes) = (struct rpc_dialect){ 0 };
+    struct node_traits traits = probe_cluster(nodes, peers, &result);
+    if (traits.peers_min > peers) {
+        peers = traits.peers_min;
+        traits = probe_cluster(nodes, peers, &result);
+    }
+
+    bool shows_messages = result.end != PLAN_UNSAFE && result.counts[COUNT_RPCS] > 0;
+    if (shows_messages && coverage_wants_message_rules(result.coverage) != 0)
+        learn_dialect(nodes, peers, result.coverage);
+    return traits;
 }

@@ -28,6 +28,8 @@ struct world_clients {
 struct world_observer { /* optional callbacks that observe a run */
     void (*each_event)(void *context, const struct trace_event *event);
     void (*each_message)(void *context, const struct trace_event *event); /* only between peers */
+    /* each message between nodes, when it is sent, and again when it is read */
+    void (*each_packet)(void *context, const struct packet *packet, bool is_read);
     void (*each_entry)(void *context, uint32_t peer, uint64_t index, const struct entry *entry);
     void (*each_diagnosis)(void *context, const struct diagnosis *diagnosis,
                            const struct world *world);

@@ -252,7 +252,11 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
     if (can_show_more && missing != 0) {
         char reason[COVERAGE_TEXT];
         coverage_explain_missing(&(struct out){ reason, sizeof(reason), 0 }, coverage, missing);
-        tap_comment(tap, "not checked: some rules, because %s", reason);
+
+        char seen[COVERAGE_TEXT] = "";
+        coverage_describe_messages(&(struct out){ seen, sizeof(seen), 0 }, &coverage.messages);
+        if (seen[0] == '\0') tap_comment(tap, "not checked: some rules, because %s", reason);
+        else tap_comment(tap, "%s; reports turn on more (docs/node-protocol.md, level 2)", seen);
     } else if (can_show_more && program_has(coverage.program, DECLARES_TRAITS)) {
         print_optional_members(coverage, tap);
     }

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <xxhash.h>
 
 enum { NAME_SIZE = 64 };
 
@@ -247,4 +248,254 @@ enum rpc_origin rpc_fields_origin(json_t *line, uint32_t self, const struct node
         is_usual = is_usual && is_usual_in_vote(letters, value);
     }
     return is_usual ? ORIGIN_OWN : ORIGIN_OWN_VARIANT;
+}
+
+/* ---- the facts for rules ---- */
+
+enum field : uint8_t {
+    FIELD_TERM,
+    FIELD_PREV_INDEX,
+    FIELD_PREV_TERM,
+    FIELD_LAST_INDEX,
+    FIELD_LAST_TERM,
+    FIELD_COMMIT,
+    FIELD_ENTRIES,
+    FIELD_GRANTED,
+    FIELD_SUCCESS,
+    FIELD_MATCH,
+    FIELD_ID,
+    FIELD_REPLY_TO,
+    FIELD_TYPE,
+    FIELD_PRE_VOTE,
+    FIELD_SNAPSHOT,
+    FIELD_SENDER,
+    FIELD_HARMLESS,
+    FIELD_UNKNOWN
+};
+
+static enum field match_field(const char *name)
+{
+    static const char *const patterns[FIELD_UNKNOWN] = {
+        [FIELD_TERM] = "@(?(?)term|currentterm)",
+        [FIELD_PREV_INDEX] = "@(prev?(ious)?(log)@(index|idx)|?(?)prefixlen?(gth))",
+        [FIELD_PREV_TERM] = "@(prev?(ious)?(log)term|?(?)prefixterm)",
+        [FIELD_LAST_INDEX] = "@(last?(log)@(index|idx)|?(?)loglength)",
+        [FIELD_LAST_TERM] = "@(?(?)last?(log)term|?(?)logterm)",
+        [FIELD_COMMIT] = "@(?(leader)commit?(index)|?(?)commitlength)",
+        [FIELD_ENTRIES] = "@(?(log)entries|?(?)suffix)",
+        [FIELD_GRANTED] = "?(?)?(vote)granted",
+        [FIELD_SUCCESS] = "?(?)success",
+        [FIELD_MATCH] = "@(match?(ed)?(index)|?(?)ack)",
+        [FIELD_ID] = "msgid",
+        [FIELD_REPLY_TO] = "inreplyto",
+        [FIELD_TYPE] = "type",
+        [FIELD_PRE_VOTE] = "?(is)prevote",
+        [FIELD_SNAPSHOT] = "*@(snapshot|lastincluded)*",
+        [FIELD_SENDER] = SENDER_NAMES,
+        [FIELD_HARMLESS] = "@(ringside*|@(dest|to|recipient|follower|?)?(id))",
+    };
+
+    char letters[NAME_SIZE];
+    letters_of(name, letters);
+    enum field field = 0;
+    while (field < FIELD_UNKNOWN && fnmatch(patterns[field], letters, FNM_EXTMATCH) != 0) field++;
+    return field;
+}
+
+/* The patterns would cost more than the rest of a message, so remember their results. */
+static enum field field_of(const char *name)
+{
+    static struct known_name {
+        uint64_t hash;
+        enum field field;
+    } known[1024];
+
+    uint64_t hash = XXH3_64bits(name, strlen(name));
+    struct known_name *entry = &known[hash % COUNT(known)];
+    if (entry->hash != hash) *entry = (struct known_name){ hash, match_field(name) };
+    return entry->field;
+}
+
+/* Return true if a value is more than numbers and short words, so it could hold another RPC. */
+static bool is_large(json_t *value)
+{
+    enum { WORD_BYTES = 16 };
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at))
+        if (field_of(json_object_iter_key(at)) == FIELD_TERM ||
+            is_large(json_object_iter_value(at)))
+            return true;
+    return json_array_size(value) > 0 || json_string_length(value) > WORD_BYTES;
+}
+
+static bool is_set(const json_t *value)
+{
+    return value != NULL && !json_is_false(value) && !json_is_null(value);
+}
+
+struct fields {
+    json_t *of[FIELD_UNKNOWN + 1]; /* NULL if it is missing or null */
+    uint32_t unknown_count;        /* of the members that are neither false nor null */
+    bool has_large_member;
+};
+
+static void add_fields(json_t *object, struct fields *fields)
+{
+    for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
+        json_t *value = json_object_iter_value(at);
+        enum field field = field_of(json_object_iter_key(at));
+        if (json_is_null(value) || (field == FIELD_UNKNOWN && !is_set(value))) continue;
+
+        fields->of[field] = value;
+        fields->unknown_count += field == FIELD_UNKNOWN;
+        if (field == FIELD_UNKNOWN || field == FIELD_ENTRIES)
+            fields->has_large_member |= is_large(value);
+    }
+}
+
+/* Some nodes keep all fields in one member, such as `payload`. One with a type is a relay. */
+static struct fields find_fields(json_t *body)
+{
+    struct fields outer = { .has_large_member = !json_is_object(body) && is_large(body) };
+    add_fields(body, &outer);
+
+    json_t *inner = outer.of[FIELD_UNKNOWN];
+    bool wraps_fields = outer.of[FIELD_TERM] == NULL && outer.unknown_count == 1 &&
+                        json_is_object(inner) && json_object_get(inner, "type") == NULL;
+    if (!wraps_fields) return outer;
+
+    outer.unknown_count = 0;
+    outer.has_large_member = false;
+    add_fields(inner, &outer);
+    return outer;
+}
+
+static enum rpc_shape find_shape(const struct fields *fields, const char *type,
+                                 const struct rpc_dialect *dialect)
+{
+    char letters[NAME_SIZE];
+    json_t *const *of = fields->of;
+    letters_of(type, letters);
+    if (strstr(letters, "prevote") != NULL || json_is_true(of[FIELD_PRE_VOTE])) return SHAPE_PLAIN;
+    if (strstr(letters, "snapshot") != NULL) return SHAPE_SNAPSHOT;
+
+    if (of[FIELD_TERM] != NULL) {
+        if (json_is_boolean(of[FIELD_GRANTED])) return SHAPE_VOTE_REPLY;
+        if (json_is_boolean(of[FIELD_SUCCESS]))
+            return strstr(letters, "vote") != NULL ? SHAPE_VOTE_REPLY : SHAPE_APPEND_REPLY;
+        if (of[FIELD_PREV_INDEX] != NULL && of[FIELD_PREV_TERM] != NULL)
+            return SHAPE_APPEND_REQUEST;
+        if (of[FIELD_LAST_INDEX] != NULL && of[FIELD_LAST_TERM] != NULL) return SHAPE_VOTE_REQUEST;
+    }
+
+    for (uint32_t i = 0; i < dialect->type_count; i++)
+        if (dialect->types[i].shape != SHAPE_PLAIN && strcmp(dialect->types[i].name, type) == 0)
+            return dialect->types[i].shape;
+    if (!fields->has_large_member) return of[FIELD_SNAPSHOT] != NULL ? SHAPE_SNAPSHOT : SHAPE_PLAIN;
+
+    static const char of_clients[] = "@(@(read|write|cas)?(ok)|error|*@(forward|prox|redirect)*)";
+    return fnmatch(of_clients, letters, FNM_EXTMATCH) == 0 ? SHAPE_PLAIN : SHAPE_OPAQUE;
+}
+
+/* A missing number is 0. Return false if the value is no number that we can add to. */
+static bool read_field(const json_t *value, int64_t *number)
+{
+    constexpr int64_t LIMIT = INT64_MAX / 4;
+    *number = json_integer_value(value);
+    return value == NULL || (json_is_integer(value) && *number > -LIMIT && *number < LIMIT);
+}
+
+/* Return the value at a place of an entry that is a list, or the term of an object at place 0. */
+static const json_t *find_slot(json_t *entry, size_t slot)
+{
+    if (json_is_array(entry) || slot > 0) return json_array_get(entry, slot);
+
+    for (void *at = json_object_iter(entry); at != NULL; at = json_object_iter_next(entry, at))
+        if (field_of(json_object_iter_key(at)) == FIELD_TERM) return json_object_iter_value(at);
+    return NULL;
+}
+
+static void guess_term_slots(json_t *entry, struct rpc_reading *reading)
+{
+    for (size_t slot = 0; slot < ENTRY_SLOTS_MAX; slot++) {
+        const json_t *value = find_slot(entry, slot);
+        if (!json_is_integer(value) || json_integer_value(value) > reading->facts.term) continue;
+
+        reading->possible_slots |= (uint8_t)(1u << slot);
+        if (json_integer_value(value) == reading->facts.term)
+            reading->current_slots |= (uint8_t)(1u << slot);
+    }
+}
+
+/* Return false if the term of an entry cannot be read. */
+static bool read_entries(const json_t *entries, const struct rpc_dialect *dialect,
+                         struct rpc_reading *reading)
+{
+    struct rpc_facts *facts = &reading->facts;
+    size_t count = json_array_size(entries);
+    facts->end = (struct log_place){ facts->prev.index + (int64_t)count, facts->prev.term };
+    if (!dialect->reads_terms) {
+        if (count > 0) guess_term_slots(json_array_get(entries, count - 1), reading);
+        return entries == NULL || json_is_array(entries);
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        const json_t *value = find_slot(json_array_get(entries, i), dialect->term_slot);
+        if (!json_is_integer(value)) return false;
+
+        int64_t term = MAX_OF(json_integer_value(value), 0);
+        if (term == facts->end.term) continue;
+        if (reading->start_count == RPC_TERMS_MAX) return false;
+
+        facts->end.term = term;
+        reading->starts[reading->start_count++] =
+            (struct log_place){ facts->prev.index + 1 + (int64_t)i, term };
+    }
+    return entries == NULL || json_is_array(entries);
+}
+
+/* Return false if a field has an unexpected type. */
+static bool read_facts(json_t *const *of, const struct rpc_dialect *dialect,
+                       struct rpc_reading *reading)
+{
+    struct rpc_facts *facts = &reading->facts;
+    bool is_append = facts->shape == SHAPE_APPEND_REQUEST;
+    bool is_request = is_append || facts->shape == SHAPE_VOTE_REQUEST;
+    const json_t *id = of[is_request ? FIELD_ID : FIELD_REPLY_TO];
+
+    facts->has_id = id != NULL && read_field(id, &facts->id);
+    facts->has_match = of[FIELD_MATCH] != NULL && read_field(of[FIELD_MATCH], &facts->match);
+    facts->is_granted = json_is_true(of[of[FIELD_GRANTED] != NULL ? FIELD_GRANTED : FIELD_SUCCESS]);
+    if (!is_request) return true;
+
+    if (!read_field(of[is_append ? FIELD_PREV_INDEX : FIELD_LAST_INDEX], &facts->prev.index) ||
+        !read_field(of[is_append ? FIELD_PREV_TERM : FIELD_LAST_TERM], &facts->prev.term))
+        return false;
+    /* there is no entry before the first, whatever log[-1] has said */
+    if (facts->prev.index < 0 || facts->prev.term < 0) facts->prev.term = 0;
+
+    return !is_append || (read_field(of[FIELD_COMMIT], &facts->commit) &&
+                          read_entries(of[FIELD_ENTRIES], dialect, reading));
+}
+
+void rpc_fields_decode(json_t *line, uint32_t self, const struct rpc_dialect *dialect,
+                       struct rpc_reading *reading)
+{
+    json_t *body = json_object_get(line, "body");
+    struct fields fields = find_fields(body);
+    reading->type = rpc_fields_type(body);
+    reading->start_count = reading->possible_slots = reading->current_slots = 0;
+
+    struct rpc_facts *facts = &reading->facts;
+    *facts = (struct rpc_facts){ .shape = find_shape(&fields, reading->type, dialect),
+                                 .has_snapshot = is_set(fields.of[FIELD_SNAPSHOT]) };
+    bool has_term = read_field(fields.of[FIELD_TERM], &facts->term) && facts->term >= 0;
+    reading->is_variant = facts->shape == SHAPE_VOTE_REQUEST && fields.unknown_count > 0;
+    if (facts->shape < SHAPE_VOTE_REQUEST) return;
+
+    /* a reply may name a leader or a candidate, but only a relay's request names another node */
+    bool is_request = facts->shape == SHAPE_VOTE_REQUEST || facts->shape == SHAPE_APPEND_REQUEST;
+    bool is_relayed = names_other_node(json_object_get(line, "src"), self) ||
+                      (is_request && names_other_node(fields.of[FIELD_SENDER], self));
+    if (is_relayed || !has_term || !read_facts(fields.of, dialect, reading))
+        facts->shape = SHAPE_OPAQUE;
 }

@@ -5,6 +5,7 @@
 #ifndef HOST_NODE_RPC_FIELDS_H
 #define HOST_NODE_RPC_FIELDS_H
 
+#include "base/events/rpc_facts.h"
 #include "node/network/wire.h"
 
 #include <jansson.h>
@@ -14,6 +15,10 @@
 struct node_rpc rpc_fields_read(json_t *body, rpc_set stated);
 /* Return what the line that node `self` has written says about the origin of that RPC. */
 enum rpc_origin rpc_fields_origin(json_t *line, uint32_t self, const struct node_rpc *rpc);
+/* Read the line that node `self` has written for the rules from messages, which also know the names
+ * in Kleppmann's lecture notes. The result is valid as long as the line. */
+void rpc_fields_decode(json_t *line, uint32_t self, const struct rpc_dialect *dialect,
+                       struct rpc_reading *reading);
 /* Find the kinds that the member `ringside_kind` names, or 0 without it. They take precedence over
  * what rpc_fields_read() recognizes. Return false if the member names no kind. */
 bool rpc_fields_stated_kind(json_t *body, rpc_set *stated);

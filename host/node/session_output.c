@@ -44,6 +44,12 @@ static void send_message(struct session *session, const struct protocol_message 
     session_note_sent(session, &packet.frame);
     quote_output(session, message);
     witness_message(session, message, &packet.frame);
+
+    struct rpc_reading reading;
+    if (session->config.dialect != NULL) {
+        rpc_fields_decode(message->line, packet.frame.from, session->config.dialect, &reading);
+        packet.reading = &reading;
+    }
     send_packet(session, &packet);
     session_reach_crash_point(session, CRASH_AFTER_SEND);
 }

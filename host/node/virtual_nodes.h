@@ -22,6 +22,7 @@
 #ifndef HOST_NODE_VIRTUAL_NODES_H
 #define HOST_NODE_VIRTUAL_NODES_H
 
+#include "base/events/rpc_facts.h"
 #include "base/raft/program.h"
 #include "base/results/last_words.h"
 #include "base/text.h"
@@ -107,6 +108,8 @@ const struct session *virtual_nodes_session(const struct virtual_nodes *nodes, u
 struct peer_status virtual_nodes_status(const struct virtual_nodes *nodes, uint32_t id);
 /* Return what the nodes have declared and reported in the latest run. */
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes);
+/* Return how the nodes spell their RPCs. It is zeroed until a calm run has filled it in. */
+struct rpc_dialect *virtual_nodes_dialect(struct virtual_nodes *nodes);
 state_set virtual_nodes_members(const struct virtual_nodes *nodes);
 /* Get the last words of the node with a problem. If there is none, get and append the panic of the
  * first node that has written one and has not exited. */

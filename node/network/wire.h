@@ -124,6 +124,7 @@ struct packet {
     /* the body, which has frame.body_bytes bytes: used by client requests and replies, start
      * requests, snapshot chunks and messages between nodes */
     const uint8_t *body;
+    const struct rpc_reading *reading; /* while a node sends it, if rules need that; or NULL */
 };
 
 /* Return the packet's encoded size. Also set frame.body_bytes if the packet has entries. */

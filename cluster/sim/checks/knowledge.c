@@ -68,10 +68,7 @@ struct encoded_packet *knowledge_send(struct knowledge *knowledge, struct encode
 
     size_t clock_bytes = (knowledge->slots + 1u) * sizeof(*sender->clock);
     CHECK(encoded->attached_bytes == 0);
-    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + encoded->length + clock_bytes);
-    memcpy((uint8_t *)encoded->bytes + encoded->length, sender->clock, clock_bytes);
-    encoded->attached_bytes = clock_bytes;
-    return encoded;
+    return packet_attach(encoded, sender->clock, clock_bytes);
 }
 
 void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet *encoded)
@@ -79,9 +76,10 @@ void knowledge_receive(struct knowledge *knowledge, const struct encoded_packet 
     if (encoded->attached_bytes == 0) return;
 
     uint32_t clock[PEER_MAX + 1];
-    CHECK(encoded->attached_bytes == (knowledge->slots + 1u) * sizeof(*clock));
+    size_t clock_bytes = (knowledge->slots + 1u) * sizeof(*clock);
+    CHECK(encoded->attached_bytes >= clock_bytes);
     CHECK(encoded->to <= knowledge->slots);
-    memcpy(clock, (const uint8_t *)encoded->bytes + encoded->length, encoded->attached_bytes);
+    memcpy(clock, (const uint8_t *)encoded->bytes + encoded->length, clock_bytes);
 
     struct informed_node *receiver = &knowledge->nodes[encoded->to];
     receiver->has_sent = false;

@@ -5,6 +5,7 @@
 #include "base/hash_table.h"
 #include "check/safety/quorum.h"
 #include "cluster/sim/checks/knowledge.h"
+#include "cluster/sim/checks/message_rules.h"
 #include "node/entry_text.h"
 
 #include <stdlib.h>
@@ -65,6 +66,7 @@ void oracle_close(struct oracle *oracle)
     free(oracle->commits);
     safety_free(oracle->safety);
     knowledge_free(oracle->knowledge);
+    message_rules_free(oracle->message_rules);
     memset(oracle, 0, sizeof(*oracle));
 }
 

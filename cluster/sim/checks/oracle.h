@@ -101,7 +101,8 @@ struct oracle {
     uint64_t proposal_count, proposal_capacity;
     struct command_outcomes outcomes;
     struct safety *safety;
-    struct knowledge *knowledge; /* NULL with SHOWS_ALL_STATE */
+    struct knowledge *knowledge;         /* NULL with SHOWS_ALL_STATE */
+    struct message_rules *message_rules; /* NULL if no rule is checked from messages */
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
