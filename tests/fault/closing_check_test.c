@@ -119,11 +119,13 @@ static const struct row {
       .node = "" },
 };
 
+/* The messages hide their terms, because they would show most losses before the closing check. */
 static struct output run_row(const struct row *row, const char *flaw)
 {
     char node[256];
-    snprintf(node, sizeof(node), "--node=tests/host/programs/variant.py failing_store %s %s",
-             row->node, flaw);
+    snprintf(node, sizeof(node),
+             "--node=tests/host/programs/variant.py failing_store hides-terms %s %s", row->node,
+             flaw);
 
     const char *plan = sandbox_file("a.plan", row->plan);
     if (row->subcommand != NULL) return RUN_WITH_RESULT(row->subcommand, node, plan);

@@ -124,7 +124,7 @@ static void periodic_command_stops_at_its_end_time(void **state)
               "every 100ms until 900ms kill 2\n"
               "at 1s say later\nrestart all\nexpect leader within 10s\n");
     assert_contains(out, "line 4: every 100ms until 900ms delay 1ms on all: ");
-    assert_contains(out, "failed (first error: peer 2 is already dead)");
+    assert_contains(out, "no effect: line 5: every 100ms until 900ms kill 2: no peer matches");
     assert_true(result_number("counts.link_changes") >= 2);
     assert_true(result_number("counts.delayed") > 0);
     /* the result of the repeated command is printed before the next line is executed */

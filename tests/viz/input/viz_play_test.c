@@ -241,7 +241,9 @@ static void last_election_can_be_watched(void **state)
     open_viewer(&viewer, sample_recording(0, 0), false);
     struct view *view = viewer.view;
     uint64_t end = recording_end(viewer.recording), time_ns = 0;
-    past_show(view, viewer.recording, UINT64_MAX);
+    /* after the last `heal`, v would explain the old leader's lost entries */
+    past_show(view, viewer.recording, recording_find_time(viewer.recording, 8 * NS_PER_S));
+    frame_after(&viewer, 0);
     type_keys(view, viewer.past, "v");
     assert_true(view->past && !view->playback.on);
     assert_true(shows(&viewer, " Step 1 of ") && shows(&viewer, "out first"));
