@@ -1,5 +1,6 @@
 /* ctl/sim.c - `ringside sim`: parse the command line, then run plans or seeds, or merge results. */
 #include "base/process/interrupt.h"
+#include "cluster/sim/probe.h"
 #include "cluster/sim/runner.h"
 #include "ctl/modes/course_mode.h"
 #include "ctl/modes/debug_run.h"

@@ -3,7 +3,6 @@
 #include "cluster/sim/runner.h"
 
 #include "base/memory_check.h"
-#include "cluster/sim/checks/calm_run.h"
 #include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/machine_checks.h"
 #include "cluster/sim/checks/message_rules.h"
@@ -367,109 +366,4 @@ void runner_run_in_memory(const struct runner_config *config, const struct plan 
     CHECK(config->nodes == NULL);
     open_world(config, plan, PROGRAM_OWN);
     run_world(config, plan, tap, outcome);
-}
-
-static void run_probe(struct virtual_nodes *nodes, const struct plan *plan,
-                      struct run_result *result)
-{
-    do runner_run(&(struct runner_config){ .nodes = nodes, .is_probe = true }, plan, NULL, result);
-    while (virtual_nodes_must_repeat(nodes));
-}
-
-bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
-                        struct coverage *coverage)
-{
-    struct step wait = { .kind = STEP_WAIT, .time_ns = NS_PER_MS };
-    struct plan start = *plan;
-    start.steps = &wait;
-    start.count = 1;
-    start.settings.voters = 0; /* nodes that cannot change their members would not start */
-
-    struct run_result result;
-    run_probe(nodes, &start, &result);
-    *coverage = result.coverage;
-    return result.end != PLAN_UNSAFE;
-}
-
-static void write_once(struct virtual_nodes *nodes, uint32_t peers, const char *ending,
-                       struct run_result *outcome)
-{
-    char text[160];
-    struct plan plan;
-    struct parse_error error;
-    snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0%s\n", peers, ending);
-    CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-
-    run_probe(nodes, &plan, outcome);
-    plan_free(&plan);
-}
-
-static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers,
-                                        struct run_result *outcome)
-{
-    write_once(nodes, peers, "", outcome);
-
-    uint64_t file_bytes = 0;
-    for (uint32_t id = 1; id <= peers; id++) file_bytes += virtual_nodes_file_bytes(nodes, id);
-
-    struct node_traits traits = *virtual_nodes_traits(nodes);
-    for (uint32_t id = 1; id <= peers; id++)
-        traits.shows_leader |= last_seen_is(virtual_nodes_status(nodes, id).seen, LEADER);
-    traits.has_own_files =
-        file_bytes > 0 && !program_has(virtual_nodes_program(nodes), RUNS_IN_OUR_PROGRAM);
-
-    struct node_storage storage = virtual_nodes_storage(nodes, peers);
-    if (node_traits_need_restart(&traits, storage)) {
-        write_once(nodes, peers, " expect any result\n" PROBE_RESTART, &(struct run_result){ 0 });
-        storage.keeps_state = virtual_nodes_storage(nodes, peers).keeps_state;
-    }
-    node_traits_infer_volatile(&traits, storage);
-    return traits;
-}
-
-/* The only fault forces an election while all logs are equal. The waits fit election timeouts of
- * 4 s, which Maelstrom's tutorial has. */
-static void learn_dialect(struct virtual_nodes *nodes, uint32_t peers, struct coverage coverage)
-{
-    enum { USUAL_TIMEOUT_MS = 4000 };
-    uint32_t unit_ms = MAX_OF(coverage.election_ms, (uint32_t)USUAL_TIMEOUT_MS);
-    char text[256];
-    snprintf(
-        text, sizeof(text),
-        "cluster %u preset fast\nput 0 0 expect any result\nput 0 1 expect any result\nwait %ums\n"
-        "cut all > all\nwait %ums\nheal\nwait %ums\nput 0 2 expect any result\nwait %ums\n",
-        peers, unit_ms * 3 / 4, unit_ms * 2, unit_ms * 3 / 2, unit_ms * 3 / 4);
-
-    struct plan plan;
-    struct parse_error error;
-    CHECK_ALLOCATING(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-
-    struct calm_run calm = { 0 };
-    struct runner_config config = { .nodes = nodes,
-                                    .is_probe = true,
-                                    .observer = { .each_packet = calm_run_add, .context = &calm } };
-    struct run_result result;
-    runner_run(&config, &plan, NULL, &result);
-    plan_free(&plan);
-
-    coverage_merge(&coverage, result.coverage);
-    calm_run_learn(&calm, peers, coverage, virtual_nodes_dialect(nodes));
-    calm_run_clear(&calm);
-}
-
-struct node_traits runner_probe(struct virtual_nodes *nodes)
-{
-    uint32_t peers = 3;
-    struct run_result result;
-    *virtual_nodes_dialect(nodes) = (struct rpc_dialect){ 0 };
-    struct node_traits traits = probe_cluster(nodes, peers, &result);
-    if (traits.peers_min > peers) {
-        peers = traits.peers_min;
-        traits = probe_cluster(nodes, peers, &result);
-    }
-
-    bool shows_messages = result.end != PLAN_UNSAFE && result.counts[COUNT_RPCS] > 0;
-    if (shows_messages && coverage_wants_message_rules(result.coverage) != 0)
-        learn_dialect(nodes, peers, result.coverage);
-    return traits;
 }

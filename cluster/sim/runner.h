@@ -60,11 +60,5 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
  * but no seed also tests the real journal. */
 void runner_run_in_memory(const struct runner_config *config, const struct plan *plan,
                           struct tap *tap, struct run_result *outcome);
-/* Only start the plan's cluster, to learn what the nodes declare. Return false if they fail. */
-bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
-                        struct coverage *coverage);
-/* Run a user's nodes briefly to learn their traits. If their reports leave rules unchecked, also
- * learn their dialect in a calm run. If they fail, the first real run says so. */
-struct node_traits runner_probe(struct virtual_nodes *nodes);
 
 #endif

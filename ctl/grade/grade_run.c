@@ -3,6 +3,7 @@
 
 #include "base/process/interrupt.h"
 #include "cluster/sim/investigate/stall_trial.h"
+#include "cluster/sim/probe.h"
 #include "ctl/modes/run_plan.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/runner/races.h"

@@ -2,6 +2,7 @@
 #include "ctl/modes/sim_mode.h"
 
 #include "base/process/interrupt.h"
+#include "cluster/sim/probe.h"
 #include "ctl/modes/debug_run.h"
 #include "ctl/modes/sim_failure.h"
 #include "ctl/modes/sim_record.h"
@@ -194,8 +195,7 @@ int sim_mode_run(const struct test_options *options, struct virtual_nodes *nodes
     struct suite suite = { "sim", options, options->has_seeds ? &range : &single, .nodes = nodes };
 
     if (nodes != NULL && files->count == 0) suite.traits = runner_probe(nodes);
-    else if (nodes != NULL && program_has(virtual_nodes_program(nodes), DECLARES_TRAITS))
-        runner_probe(nodes); /* for the rules from messages */
+    else if (nodes != NULL) runner_probe_dialect(nodes, files->plans);
     if (virtual_nodes_check_control(nodes) != ERR_OK) return suite_fail("sim", options, files);
     if (options->debugger.is_wanted) return debug(&suite, files);
 

@@ -256,7 +256,7 @@ void report_unchecked(struct coverage coverage, struct tap *tap)
         char seen[COVERAGE_TEXT] = "";
         coverage_describe_messages(&(struct out){ seen, sizeof(seen), 0 }, &coverage.messages);
         if (seen[0] == '\0') tap_comment(tap, "not checked: some rules, because %s", reason);
-        else tap_comment(tap, "%s; reports turn on more (docs/node-protocol.md, level 2)", seen);
+        else tap_comment(tap, "%s; not the other rules, because %s", seen, reason);
     } else if (can_show_more && program_has(coverage.program, DECLARES_TRAITS)) {
         print_optional_members(coverage, tap);
     }

@@ -1,6 +1,7 @@
 /* tests/fault/scenario_bugs_test.c - each scenario of random plans finds a bug. Scenarios are cut
  * out of their plans, so that no other fault can find it for them. */
 #include "base/raft/time_scale.h"
+#include "cluster/sim/probe.h"
 #include "cluster/sim/runner.h"
 #include "fault/random/random_plan.h"
 #include "fault/random/situation.h"

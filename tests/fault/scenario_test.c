@@ -1,6 +1,7 @@
 /* tests/fault/scenario_test.c - each scenario of random plans often reaches the situation that it
  * aims at, wherever it stands in a plan, and a few hundred seeds reach all situations. */
 #include "base/raft/time_scale.h"
+#include "cluster/sim/probe.h"
 #include "cluster/sim/runner.h"
 #include "fault/random/random_plan.h"
 #include "fault/random/situation_watch.h"

@@ -37,7 +37,7 @@ static const struct row {
       "node 1/2 './raft.py 2>>log' && node 2/2 './raft.py 2>>log' && merges 0 passed" },
     { "only old results give no verdict", BOTH_SHARDS EDIT "merges 1 'raft.py has changed since'" },
     { "a change during a shard counts even if the merge cannot see it",
-      "node 1/2 'echo >>raft.py; python3 raft.py'; rm raft.py && "
+      "node 1/2 \"echo >>$PWD/raft.py; python3 raft.py\"; rm raft.py && "
       "merges 1 'raft.py has changed while'" },
     { "a changed plan gives no verdict",
       "shard 1/1 good && echo heal >>good && merges 1 'good has changed since'" },
