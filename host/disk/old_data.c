@@ -156,7 +156,8 @@ static void note_write(struct old_data *data, const char *path, bool is_starting
 /* A debug log only grows while the node runs, but state is often replaced as a whole. */
 static bool replaces_own_state(const struct old_data *data, const struct file_call *call)
 {
-    bool renames = call->kind == FILE_CALL_RENAME && call->source[0] != '\0';
+    bool renames = call->kind == FILE_CALL_OUTSIDE_RENAME ||
+                   (call->kind == FILE_CALL_RENAME && call->source[0] != '\0');
     if (!renames && call->kind != FILE_CALL_TRUNCATE) return false;
 
     struct stat old;

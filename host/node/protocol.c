@@ -731,7 +731,8 @@ enum node_problem protocol_add_declarations(struct protocol_message *init_ok, co
     if (declared == NULL) return PROBLEM_NOT_A_MESSAGE;
 
     /* an election timeout says nothing about whether the node stores its state */
-    bool has_declarations = init_ok->has_declarations || json_object_get(declared, "volatile");
+    bool has_declarations = init_ok->has_declarations || json_object_get(declared, "volatile") ||
+                            json_is_true(json_object_get(declared, "syncs"));
     json_object_update_missing(declared, json_object_get(body, "ringside"));
     json_object_set_new(body, "ringside", declared);
 
