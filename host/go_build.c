@@ -63,7 +63,9 @@ static void add_argument(struct out *out, const char *text)
 {
     char text[16 * PATH_MAX];
     struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "exec </dev/null; export " GO_SETTINGS "; set --");
+    /* the sandbox sees only /usr, so the `cc` in PATH may not work there */
+    out_add(&out, "exec </dev/null; export " GO_SETTINGS
+                  "; [ ! -x /usr/bin/cc ] || CC=/usr/bin/cc; set --");
     for (const char *const *argument = script->arguments; *argument != NULL; argument++)
         add_argument(&out, *argument);
     out_add(&out, "; %s", script->text);
