@@ -14,7 +14,7 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_TWO_SENDERS] =
         "peer {other} and peer {peer} have both sent AppendEntries in term {term}",
     [VIOLATION_LEADS_WITHOUT_GRANTS] =
-        "peer {peer} sends AppendEntries in term {term}, but has only the votes of {peers.set}; "
+        "peer {peer} sends AppendEntries in term {term} with {count.votes} (from {peers.set}); "
         "{needed} of {total} are needed",
     [VIOLATION_GRANTS_OWN_VOTE] = "peer {peer} grants its vote to {other} in term {term}, in which "
                                   "it has asked for votes itself",
@@ -25,8 +25,9 @@ static const char *const words[VIOLATION_REASON_COUNT] = {
     [VIOLATION_STANDS_IN_OLD_TERM] =
         "peer {peer} asks for votes in term {term} after a restart, but had already voted, "
         "acknowledged or led in term {other_term}",
-    [VIOLATION_SENDS_EARLY_COMMIT] = "peer {peer} calls {entry} committed, but only {peers.set} "
-                                     "can have it; {needed} of {total} are needed",
+    [VIOLATION_SENDS_EARLY_COMMIT] =
+        "peer {peer} calls {entry} committed, but it can have reached only {count} of {total} "
+        "peers ({peers.set}); {needed} are needed",
     [VIOLATION_SENDS_OLD_COMMIT] = "peer {peer} calls {entry} committed in term {term}, before an "
                                    "entry of that term can have reached a majority",
     [VIOLATION_GRANTS_TO_OLDER_LOG] = "peer {peer} has acknowledged {entry}, but grants its vote "

@@ -303,7 +303,8 @@ static void begin_leading(struct message_rules *rules, uint32_t id, struct term 
     if (peer_count(voters) < needed)
         report(rules, RULE_MAJORITY_VOTES,
                VIOLATION(LEADS_WITHOUT_GRANTS, .peer = id, .term = (uint64_t)term->number,
-                         .peers = voters, .needed = needed, .total = nodes),
+                         .peers = voters, .count = peer_count(voters), .needed = needed,
+                         .total = nodes),
                part->stood_in_start != 0 ? part->stood_ns : rules->now_ns);
 }
 
@@ -527,6 +528,7 @@ static void check_commit(struct message_rules *rules, uint32_t id, struct term *
         VIOLATION(SENDS_EARLY_COMMIT, .peer = id, .term = (uint64_t)term->number,
                   .entry = name_place(entry), .peers = find_matching(rules, term, index),
                   .needed = commit_quorum(rules), .total = rules->config.nodes);
+    violation.count = peer_count(violation.peers);
     if (entry.term != term->number) violation.reason = VIOLATION_SENDS_OLD_COMMIT;
     report(rules, RULE_MAJORITY_COMMIT, violation, rules->now_ns);
 }
