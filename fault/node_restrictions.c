@@ -3,7 +3,7 @@
 #include "fault/node_restrictions.h"
 
 #include "base/raft/crash_point.h"
-#include "fault/expect/misspelling.h"
+#include "fault/nearest_kinds.h"
 #include "fault/syntax/settings_syntax.h"
 
 #include <stdio.h>

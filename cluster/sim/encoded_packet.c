@@ -13,16 +13,6 @@ struct encoded_packet *packet_copy(const struct encoded_packet *encoded)
     return copy;
 }
 
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *bytes,
-                                     size_t count)
-{
-    size_t used = encoded->length + encoded->attached_bytes;
-    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + used + count);
-    memcpy((uint8_t *)encoded->bytes + used, bytes, count);
-    encoded->attached_bytes += count;
-    return encoded;
-}
-
 struct encoded_packet *packet_take_first(struct encoded_packet **list)
 {
     struct encoded_packet *first = *list;

@@ -5,6 +5,9 @@
 
 #include "node/network/delay_queue.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 struct encoded_packet {     /* a packet as bytes */
     struct delayed delayed; /* must be the first member, because network_take() relies on it */
     struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
@@ -21,10 +24,18 @@ struct encoded_packet {     /* a packet as bytes */
 
 /* Return a copy, including any attachment. The caller owns it. */
 struct encoded_packet *packet_copy(const struct encoded_packet *encoded);
-/* Add bytes to the end of the attachment. Return the packet, which may move. */
-struct encoded_packet *packet_attach(struct encoded_packet *encoded, const void *bytes,
-                                     size_t count);
 /* Remove and return the first packet of a list, which must not be empty. The caller owns it. */
 struct encoded_packet *packet_take_first(struct encoded_packet **list);
+
+/* Add bytes to the end of the attachment. Return the packet, which may move. */
+static inline struct encoded_packet *packet_attach(struct encoded_packet *encoded,
+                                                   const void *bytes, size_t count)
+{
+    size_t used = encoded->length + encoded->attached_bytes;
+    encoded = xreallocarray(encoded, 1, sizeof(*encoded) + used + count);
+    memcpy((uint8_t *)encoded->bytes + used, bytes, count);
+    encoded->attached_bytes += count;
+    return encoded;
+}
 
 #endif

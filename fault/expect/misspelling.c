@@ -1,61 +1,10 @@
 /* fault/expect/misspelling.c - compares a word with the kinds, and with the types of a run. */
 #include "fault/expect/misspelling.h"
 
-#include "base/suggestion.h"
-
 #include <string.h>
 
-enum { FAR = 3 }; /* more edits than any similar word needs */
-
-struct nearest {
-    struct message_kinds kinds;
-    size_t distance;
-};
-
-static void consider(struct nearest *nearest, const char *typed, struct message_kinds kinds)
-{
-    char name[MESSAGE_TYPE_SIZE];
-    message_kinds_print(&(struct out){ name, sizeof(name), 0 }, &kinds);
-
-    struct suggestion suggestion = suggestion_for(typed);
-    suggestion_consider(&suggestion, name);
-    if (suggestion.word != NULL && suggestion.distance < nearest->distance)
-        *nearest = (struct nearest){ kinds, suggestion.distance };
-}
-
-static struct nearest find_nearest_kind(const char *typed)
-{
-    struct nearest nearest = { .distance = FAR };
-    for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++) {
-        const rpc_set named[] = { RPC_BIT(rpc, PART_REQUEST), RPC_REPLIES(rpc),
-                                  RPC_BIT(rpc, PART_GRANTED), RPC_BIT(rpc, PART_REFUSED) };
-        for (size_t i = 0; i < COUNT(named); i++)
-            consider(&nearest, typed, (struct message_kinds){ .rpcs = named[i] });
-
-        /* as in AppendEntries-rejected */
-        size_t stem = strlen(rpc_words[rpc]);
-        bool has_suffix = strncmp(typed, rpc_words[rpc], stem) == 0 && typed[stem] == '-';
-        if (has_suffix && nearest.distance == FAR) nearest.kinds.rpcs = RPC_REPLIES(rpc);
-    }
-    return nearest;
-}
-
-static struct misspelling misspelling_for(const struct message_kinds *typed,
-                                          const struct message_kinds *meant)
-{
-    struct misspelling slip = { .typed = message_kinds_is_empty(meant) ? NULL : typed };
-    message_kinds_print(&(struct out){ slip.meant, sizeof(slip.meant), 0 }, meant);
-    return slip;
-}
-
-struct misspelling misspelling_of_kind(const struct message_kinds *typed)
-{
-    struct nearest nearest = find_nearest_kind(typed->type);
-    return misspelling_for(typed, &nearest.kinds);
-}
-
 /* Return true if the word can be the nodes' name for messages that this run has not needed. */
-static bool may_be_own_type(const char *typed, const struct nearest *kind, rpc_set seen)
+static bool may_be_own_type(const char *typed, const struct nearest_kinds *kind, rpc_set seen)
 {
     if (message_kinds_is_empty(&kind->kinds)) return true;
 
@@ -72,10 +21,11 @@ static struct misspelling judge_type(const struct message_kinds *typed,
                                      const struct expect_view *view)
 {
     struct seen_kinds seen = tallies_find_seen(view, true);
-    struct nearest type = { .distance = 2 }; /* vote_ok and vote_no can both be right */
-    for (uint32_t i = 0; i < seen.type_count; i++) consider(&type, typed->type, seen.types[i]);
+    struct nearest_kinds type = { .distance = 2 }; /* vote_ok and vote_no can both be right */
+    for (uint32_t i = 0; i < seen.type_count; i++)
+        nearest_kinds_consider(&type, typed->type, seen.types[i]);
 
-    struct nearest kind = find_nearest_kind(typed->type);
+    struct nearest_kinds kind = nearest_kinds_find(typed->type);
     bool is_near_type = !message_kinds_is_empty(&type.kinds) && type.distance <= kind.distance;
     bool means_kind = !is_near_type && !may_be_own_type(typed->type, &kind, seen.rpcs);
     return misspelling_for(typed, means_kind ? &kind.kinds : &type.kinds);

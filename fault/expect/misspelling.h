@@ -6,19 +6,13 @@
  * `install_snapshot`.
  *
  * Owns   that rule.
- * Leaves the distance of words to base/suggestion.h. */
+ * Leaves comparing words to fault/nearest_kinds.h. */
 #ifndef FAULT_EXPECT_MISSPELLING_H
 #define FAULT_EXPECT_MISSPELLING_H
 
 #include "fault/expect/tallies.h"
+#include "fault/nearest_kinds.h"
 
-struct misspelling {
-    const struct message_kinds *typed; /* it points into the argument; NULL if there is no slip */
-    char meant[MESSAGE_TYPE_SIZE];
-};
-
-/* Return the kind that resembles a type, for a program that has no types of its own. */
-struct misspelling misspelling_of_kind(const struct message_kinds *typed);
 /* Return the first slip in a list. */
 struct misspelling misspelling_find(const struct kinds_list *list, const struct expect_view *view);
 

@@ -114,7 +114,7 @@ struct command interpreter_own_write(struct interpreter *run)
 {
     char *key = run->result.own_key;
     if (key[0] == '\0') {
-        strcpy(key, "0");
+        snprintf(key, sizeof(run->result.own_key), "0");
         for (int number = LOAD_KEYS_MAX; uses_key(run->plan, key); number--)
             snprintf(key, sizeof(run->result.own_key), "%d", number);
     }
