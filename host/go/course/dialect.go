@@ -406,7 +406,11 @@ func (ms *methodSamples) studyReplies() {
 	// later votes, and blame their winner.
 	_, isNumber := ms.granted.value.(int)
 	isUnconfirmed := ms.kind == voteRPC && !ms.isComplete && countTerms(ms.campaigns) < 2
-	if isNumber && isUnconfirmed && !grantedHint.matches(ms.granted.name) {
+
+	// So does the term of a leader whose follower keeps refusing. Then trust a named flag that all provoked refusals lack.
+	isFlagUsed := named.isKnown() && len(refusals) < len(positive) && len(negative) > 0 &&
+		len(filter(negative, func(r rpc) bool { return r.has(named) })) == 0
+	if isNumber && (isUnconfirmed || isFlagUsed) && !grantedHint.matches(ms.granted.name) {
 		ms.granted = named
 	}
 }
