@@ -622,7 +622,7 @@ static void graph_of_a_server_shows_its_answers_and_an_outage(void **state)
     const char *server = "python3 -S tests/host/programs/sloppy_server.py none";
     const char *path = sandbox_file("server.plan", "cluster 1\nload put 100/s\n"
                                                    "repeat 40\nput k 1\nwait 100ms\nend\n"
-                                                   "kill 1\nwait 5s\n");
+                                                   "wipe-disk 1\nwait 5s\n");
     snprintf(url, sizeof(url), "file://%s.html", path);
     assert_int_equal(RUN("run", "--server", server, "--html", url + strlen("file://"), path).code,
                      0);
