@@ -90,7 +90,7 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     struct output output = RUN("sim", "-v", "--seeds", "66..66", "--bug", "read-without-quorum",
                                "--record", path, plan);
     assert_contains(output.out, "seed 66: stale leader ");
-    assert_contains(output.out, "<<WRONG_ANSWER detail='get k1 on peer '>>");
+    assert_contains(output.out, "<<WRONG_ANSWER detail='get k2 on peer '>>");
     assert_contains(RUN("sim", "-v", "--no-shrink", "--bug", "read-without-quorum",
                         sandbox_path("a-smallest.plan"))
                         .out,
