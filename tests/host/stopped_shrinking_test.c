@@ -2,12 +2,14 @@
  * fails with the printed ID, and a deterministic node is not accused of being nondeterministic. */
 #include "base/exit_code.h"
 #include "base/text.h"
+#include "host/shared/node_files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
 
+#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,6 +48,15 @@ static void add_crash_count(struct out *node, const char *plan)
     out_add(node, "%d", atoi(value_after(out, "incomplete pairs: ")));
 }
 
+/* This node's data looks like logs, which each failure keeps. */
+static void delete_kept_files(void)
+{
+    glob_t kept;
+    assert_int_equal(glob(sandbox_path("tmp/ringside-seed-*"), 0, NULL, &kept), 0);
+    for (size_t i = 0; i < kept.gl_pathc; i++) node_files_delete(kept.gl_pathv[i]);
+    globfree(&kept);
+}
+
 static void printed_plan_repeats_the_failure(void **state)
 {
     const struct row *row = *state;
@@ -71,6 +82,7 @@ static void printed_plan_repeats_the_failure(void **state)
         assert_string_equal(result_text("failures.0.id"), id);
         assert_int_equal(unlink(sandbox_path("f-smallest.plan")), 0);
     }
+    if (row->counts_crashes) delete_kept_files();
 }
 
 int main(void)
