@@ -22,7 +22,11 @@ type holdupDriver struct {
 
 func (d *holdupDriver) take(message Message, now time.Duration) {
 	isTick := message.Type == "tick"
-	if len(d.held) > 0 && (isTick || now > d.wake || d.mustFollowHeld(message)) {
+
+	// Ringside would delay an unmodified node's sync again, if it came in a later turn than `finish`.
+	isUrgent := plainInit != nil && (message.Type == "slow" || message.Type == "finish")
+	isDue := isTick || isUrgent || now > d.wake
+	if len(d.held) > 0 && (isDue || d.mustFollowHeld(message)) {
 		for sched.Advance(now) {
 		}
 		d.Receive(d.held...)
@@ -32,7 +36,7 @@ func (d *holdupDriver) take(message Message, now time.Duration) {
 	switch {
 	case isTick:
 		d.Advance(now)
-	case len(d.held) > 0 || d.beginsHoldup(message, now):
+	case !isUrgent && (len(d.held) > 0 || d.beginsHoldup(message, now)):
 		d.held = append(d.held, message)
 		return
 	default:

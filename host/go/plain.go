@@ -44,7 +44,8 @@ func BeginPlain() {
 // RunPlain runs the main function of an unmodified node, and never returns. Only the builder calls it.
 func RunPlain(main func()) {
 	Drive(func(conn *Conn) Driver {
-		d := &plainDriver{conn: conn}
+		d := &plainDriver{conn: conn, syncs: map[int64]chan struct{}{}}
+		sched.Disk = d.performOnDisk
 		new(sched.Group).Go(func() { main(); d.failAfterReturn() })
 
 		sched.FeedStdin(withoutClock(conn.init.line))
@@ -77,11 +78,14 @@ func readPlain(line []byte) Message {
 		Body struct {
 			Type string
 			Term int
+			ID   int64
+			Work json.RawMessage
 		}
 	}
 	json.Unmarshal(line, &head) // a member of another type stays empty
 
 	message := Message{Src: head.Src, Members: Members{Term: head.Body.Term}}
+	message.Work, message.WorkID = head.Body.Work, head.Body.ID
 	if message.Type, message.line = head.Body.Type, line; head.Src != "ringside" {
 		message.Type = "plain " + message.Type // a peer's message is no `init` and no `tick`, whatever it is called
 	}
@@ -98,7 +102,47 @@ func readPlain(line []byte) Message {
 	return message
 }
 
-type plainDriver struct{ conn *Conn }
+type plainDriver struct {
+	conn *Conn
+
+	hasSlowDisk bool
+	syncs       map[int64]chan struct{} // those that wait for `finish`, by their IDs
+	lastSync    int64
+}
+
+// performOnDisk implements sched.Disk. A slow sync blocks only its goroutine, and takes effect at its end.
+func (d *plainDriver) performOnDisk(isSync bool, operation func()) {
+	if isSync && d.hasSlowDisk {
+		d.lastSync++
+		id, done := d.lastSync, make(chan struct{}, 1)
+		d.syncs[id] = done
+
+		d.passLines()
+		d.conn.Write("ringside", Body{"type": "begin", "work": "write", "id": id})
+		<-sched.Receive(done)
+		delete(d.syncs, id)
+	}
+
+	d.passLines()
+	Flush() // the node may be killed at the operation
+	operation()
+}
+
+// takeWork returns false if the message is for the program, which may defer other work itself.
+func (d *plainDriver) takeWork(message Message) bool {
+	isAboutWrites := bytes.Contains(message.Work, []byte(`"write"`))
+	switch {
+	case d.conn.features["defers_writes"] == true:
+		return false
+	case message.Type == "slow":
+		d.hasSlowDisk = isAboutWrites
+		return d.conn.features["defers_applies"] != true && d.conn.features["defers_snapshots"] != true
+	case message.Type == "finish" && isAboutWrites:
+		sched.Offer(d.syncs[message.WorkID], struct{}{})
+		return true
+	}
+	return false
+}
 
 func (d *plainDriver) hasAnsweredInit() bool { return d.conn.features != nil }
 
@@ -126,6 +170,9 @@ func (d *plainDriver) Advance(now time.Duration) {
 	for sched.Advance(now) {
 		d.settle()
 	}
+	if len(d.syncs) > 0 { // a goroutine may hold a lock for as long as its sync takes
+		return
+	}
 	if text := sched.FindDeadlock(); text != "" {
 		sched.Warn("possible " + text)
 	}
@@ -133,7 +180,9 @@ func (d *plainDriver) Advance(now time.Duration) {
 
 func (d *plainDriver) Receive(messages ...Message) {
 	for _, message := range messages {
-		sched.FeedStdin(message.line)
+		if !d.takeWork(message) {
+			sched.FeedStdin(message.line)
+		}
 	}
 	d.settle()
 }
@@ -143,15 +192,19 @@ func (d *plainDriver) Stop() { ExitOn(errors.New("an unmodified node gets only o
 // settle runs the goroutines, and passes on the lines that they have completed.
 func (d *plainDriver) settle() {
 	sched.Run()
+	d.passLines()
+	if rest := sched.UnfinishedLine(); len(rest) > 0 && json.Valid(rest) {
+		sched.Hint("the node has written a message without a newline")
+	}
+	ExitOn(sched.Failure)
+}
+
+func (d *plainDriver) passLines() {
 	for line := sched.TakeLine(); line != nil; line = sched.TakeLine() {
 		if d.hasAnsweredInit() || !d.acceptInitOk(line) {
 			stdout.Write(line)
 		}
 	}
-	if rest := sched.UnfinishedLine(); len(rest) > 0 && json.Valid(rest) {
-		sched.Hint("the node has written a message without a newline")
-	}
-	ExitOn(sched.Failure)
 }
 
 // acceptInitOk returns false if the line is another one.

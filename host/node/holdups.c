@@ -44,7 +44,7 @@ void holdups_note_input(struct holdups *holdups, const struct session *session, 
     if (session->config.trial != NULL)
         holdups->input = excerpt_input(line, session->sender, true, false);
 
-    holdups->input_type = protocol_is_tick(line) ? INPUT_OF_TIMER : INPUT_OF_CLIENT;
+    holdups->input_type = session->is_woken ? INPUT_OF_TIMER : INPUT_OF_CLIENT;
     if (session->sender == PEER_NONE) return;
 
     const struct node_rpc *rpc = &session->last_message.node;

@@ -99,12 +99,14 @@ void preloaded_node_begin_turn(struct preloaded_node *node, struct session *sess
                                const char *line)
 {
     bool is_init = !session->is_ready;
-    char *text = is_init ? init_without_time(line) : message_without_time(line);
+    if (!session->is_woken) {
+        char *text = is_init ? init_without_time(line) : message_without_time(line);
+        /* a node that reads too slowly loses messages, as in real time */
+        loopback_send(&node->unread, text);
+        free(text);
+    }
 
-    /* a node that reads too slowly loses messages, as in real time */
-    if (!protocol_is_tick(line)) loopback_send(&node->unread, text);
     holdups_note_input(&node->holdups, session, line);
-    free(text);
     deliver(node, session);
     if (!is_init) grant(node, session);
 }
@@ -151,12 +153,11 @@ static void begin_holdup(struct preloaded_node *node, struct session *session)
 
     char text[64];
     snprintf(text, sizeof(text), "is held up %s", place);
-    session_stop_thread(session, node->notice.stop, false, text);
+    session_begin_holdup(session, node->notice.stop, text);
 }
 
 static const char *describe_resumption(const struct channel_notice *notice)
 {
-    if (notice->place >= PLACE_SLOW_SYNC) return "ends its sync";
     return notice->moves ? "goes on, because another one needs its lock" : "goes on";
 }
 
@@ -174,11 +175,12 @@ void preloaded_node_answer(struct preloaded_node *node, struct session *session)
         else continue_start(node, session);
         return;
     case NOTICE_STOP:
-        if (is_sync) session_stop_thread(session, notice->stop, true, "waits for a slow sync");
+        if (is_sync) session_begin_slow_sync(session, notice->stop);
         else begin_holdup(node, session);
         break;
     case NOTICE_RESUMPTION:
-        session_resume_thread(session, notice->stop, is_sync, describe_resumption(notice));
+        if (is_sync) session_end_slow_sync(session, notice->stop);
+        else session_end_holdup(session, notice->stop, describe_resumption(notice));
         break;
     case NOTICE_POLL: deliver(node, session); break;
     case NOTICE_CLAIM:

@@ -281,12 +281,6 @@ char *protocol_tick(uint32_t self, uint64_t now_ms)
     return own_line(self, "\"type\":\"tick\"", now_ms);
 }
 
-bool protocol_is_tick(const char *line)
-{
-    static const char head[] = "{\"src\":\"ringside\",";
-    return strncmp(line, head, strlen(head)) == 0 && strstr(line, "{\"type\":\"tick\"") != NULL;
-}
-
 char *protocol_snapshot(uint32_t self, uint64_t now_ms)
 {
     return own_line(self, "\"type\":\"snapshot\"", now_ms);

@@ -60,7 +60,6 @@ char *protocol_mark_stall(char *line, uint32_t patience_ms);
  * not used in real time. */
 char *protocol_tick(uint32_t self, uint64_t now_ms);
 /* Return true if a line for a node is such a message. */
-bool protocol_is_tick(const char *line);
 /* Free a line of virtual time, and return a copy that silences the node's buggify points. */
 char *protocol_add_calm(char *line);
 /* Return a request to take a snapshot. */

@@ -123,14 +123,20 @@ static char *accept_packet(struct session *session, const struct packet *packet)
 
 static char *next_disk_input(struct session *session)
 {
-    struct node_work work;
-    if (deferred_work_announce(&session->deferred, session->traits.members))
+    bool is_for_host = session_host_defers_syncs(session);
+    state_set deferrals = session->traits.members | (is_for_host ? STATE_BIT(DEFERS_WRITES) : 0);
+    if (deferred_work_announce(&session->deferred, deferrals)) {
+        session->is_woken = is_for_host;
         return protocol_slow(session_self(session), session->deferred.announced,
                              session_protocol_time(session));
+    }
 
-    session->is_finishing = deferred_work_finish(&session->deferred, session->now_ns, &work);
+    struct node_work *work = &session->finished;
+    session->is_finishing = deferred_work_finish(&session->deferred, session->now_ns, work);
     if (!session->is_finishing) return NULL;
-    return protocol_finish(session_self(session), work, session_protocol_time(session));
+
+    session->is_woken = is_for_host && work->kind == WORK_WRITE;
+    return protocol_finish(session_self(session), *work, session_protocol_time(session));
 }
 
 /* Set `*is_own` if the node has sent the line to itself. */
@@ -157,6 +163,7 @@ static char *choose_input(struct session *session, bool *is_own)
 
     if (session->wake_ms <= session_clock_ms(session)) {
         session->ticks++;
+        session->is_woken = true;
         return protocol_tick(session_self(session), session_protocol_time(session));
     }
 
@@ -173,8 +180,10 @@ static void quote_input(const struct session *session, const char *line, uint32_
 {
     if (session->sink.emit == NULL) return;
 
-    struct step_quote quote =
-        excerpt_input(line, sender, session_has_virtual_time(session), session_is_lab(session));
+    struct step_quote quote = { .kind = QUOTE_TICK };
+    if (!session->is_woken)
+        quote =
+            excerpt_input(line, sender, session_has_virtual_time(session), session_is_lab(session));
     step_sink_quote(&session->sink, &quote);
 }
 
@@ -183,7 +192,7 @@ char *session_next_input(struct session *session)
     uint32_t last_sender = session->sender;
     bool is_init = !session->has_read_init, is_own = false;
     session->sender = PEER_NONE;
-    session->reads_copy = false;
+    session->reads_copy = session->is_woken = false;
     char *line = choose_input(session, &is_own);
     session->has_read_init = true;
 
@@ -196,6 +205,8 @@ char *session_next_input(struct session *session)
     session->is_idle = false;
     session->continues_work = session_is_interrupted(session);
     if (!session->continues_work) session->syncs_before_turn = node_disk_syncs(session->disk);
+    if (session->is_woken && session->is_finishing)
+        session_end_slow_sync(session, (uint32_t)session->finished.id);
 
     const struct buggify_run *buggify = session->config.buggify;
     if (session->has_buggify && buggify != NULL && buggify->is_calm) line = protocol_add_calm(line);

@@ -15,6 +15,12 @@ static inline bool session_declares(const struct session *session, state_set mem
     return (session->traits.members & member) != 0;
 }
 
+/* Return true if `slow`, `begin` and `finish` are about the syncs of an unmodified node in Go. */
+static inline bool session_host_defers_syncs(const struct session *session)
+{
+    return session->config.is_in_go_host && !session_declares(session, STATE_BIT(DEFERS_WRITES));
+}
+
 /* Only the course's adapter declares trials. */
 static inline bool session_is_lab(const struct session *session)
 {

@@ -219,7 +219,9 @@ static void process_warning(const struct session *session, const struct protocol
 static enum node_problem begin_work(struct session *session, const struct protocol_message *message)
 {
     state_set declaration = STATE_DEFERS(message->work.kind);
-    if (!session_declares(session, declaration))
+    if (message->work.kind == WORK_WRITE && session_host_defers_syncs(session))
+        session_begin_slow_sync(session, (uint32_t)message->work.id);
+    else if (!session_declares(session, declaration))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "init_ok lacks '%s'",
                                 state_member_names[__builtin_ctzll(declaration)]);
 

@@ -20,24 +20,36 @@ bool session_is_interrupted(const struct session *session)
     return session->held_threads > 0 || session->syncing_threads > 0;
 }
 
-void session_stop_thread(struct session *session, uint32_t number, bool is_sync, const char *text)
+/* The node's process could send any notice, so a thread can go on without having stopped. */
+static void count_down(uint32_t *threads)
+{
+    if (*threads > 0) --*threads;
+}
+
+void session_begin_holdup(struct session *session, uint32_t number, const char *text)
 {
     quote_stop(session, QUOTE_STOP, number, text);
-    if (!is_sync) {
-        session->held_threads++;
-        return;
-    }
+    session->held_threads++;
+}
 
+void session_end_holdup(struct session *session, uint32_t number, const char *text)
+{
+    count_down(&session->held_threads);
+    session->has_awaited_sync = false;
+    quote_stop(session, QUOTE_RESUMPTION, number, text);
+}
+
+void session_begin_slow_sync(struct session *session, uint32_t number)
+{
+    quote_stop(session, QUOTE_STOP, number, "waits for a slow sync");
     session->syncing_threads++;
     session->slow_syncs++;
     node_disk_note_delay(session->disk);
 }
 
-void session_resume_thread(struct session *session, uint32_t number, bool is_sync, const char *text)
+void session_end_slow_sync(struct session *session, uint32_t number)
 {
-    uint32_t *count = is_sync ? &session->syncing_threads : &session->held_threads;
-    if (*count > 0) --*count; /* the node's process could send any notice */
-
-    session->has_awaited_sync = is_sync;
-    quote_stop(session, QUOTE_RESUMPTION, number, text);
+    count_down(&session->syncing_threads);
+    session->has_awaited_sync = true;
+    quote_stop(session, QUOTE_RESUMPTION, number, "ends its sync");
 }

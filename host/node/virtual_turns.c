@@ -166,8 +166,10 @@ static void serve_node(struct node *node, struct wait *wait)
 
     /* --twice compares the logs, and races need not repeat */
     size_t races = node->races;
+    uint64_t slow_syncs = session->slow_syncs;
     session_on_output(session, event, line, length);
-    bool is_hidden = node->races != races || (session->is_idle && has_hidden_turns(node));
+    bool is_of_host = session->is_idle || session->slow_syncs != slow_syncs;
+    bool is_hidden = node->races != races || (is_of_host && has_hidden_turns(node));
     if (event == CHILD_LINE && !is_hidden) log_line(node, "writes ", line, length);
 
     node->written += MAX_OF(length, (size_t)LINE_BYTES);
@@ -199,7 +201,6 @@ static void offer_to_debugger(struct node *node)
 static bool begin_turn(struct node *node)
 {
     uint64_t requests = node->session.requests;
-    uint32_t ticks = node->session.ticks;
     char *input = session_next_input(&node->session);
     if (input == NULL) return false;
 
@@ -210,14 +211,14 @@ static bool begin_turn(struct node *node)
 
     node->written = node->nodes->error_bytes = 0;
     offer_to_debugger(node);
-    bool is_hidden = node->session.ticks > ticks && has_hidden_turns(node);
+    bool is_hidden = node->session.is_woken && has_hidden_turns(node);
     const char *verb = node->session.reads_copy ? "reads a duplicate: " : "reads ";
     if (!is_hidden) log_line(node, verb, input, strlen(input));
     if (node->nodes->is_preloaded)
         preloaded_node_begin_turn(&node->preloaded, &node->session, input);
     else child_write(node->session.child, input, strlen(input));
 
-    if (virtual_node_audience(node) == AUDIENCE_UNMODIFIED && protocol_is_tick(input)) {
+    if (virtual_node_audience(node) == AUDIENCE_UNMODIFIED && node->session.is_woken) {
         free(input);
         return true;
     }

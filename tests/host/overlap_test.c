@@ -31,6 +31,20 @@ static const struct store_row both_rows[] = {
     { "a race after an unlock is found", "unlocked", LOAD "wait 1s\n", "1..10", EXIT_UNSAFE },
     { "a lock prevents it", "locked", LOAD "wait 1s\n", "1..2", EXIT_OK },
     { "a written plan has only short holdups", "punctual", LOAD "wait 1s\n", "1..2", EXIT_OK },
+    { "a message arrives during a slow sync", "copies",
+      "slow-disk 50ms on 1\nevery 10s put 1 5\nwait 10ms\nput 2 6\nexpect value 1 5 within 50ms\n",
+      "1", EXIT_UNSAFE },
+    { "a timer expires during a slow fsync", "fsync",
+      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
+    { "a timer expires during a slow fdatasync", "fdatasync",
+      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
+    { "a timer expires during a write with O_DSYNC", "dsync",
+      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
+    { "a slow sync is delayed only once", "fsync",
+      SLOW_DISK "every 10s put 1 6\nwait 3010ms\nexpect value 1 6 within 20ms\n", "1", EXIT_OK },
+    { "a repaired disk ends a sync at once", "fsync",
+      SLOW_DISK "every 10s put 1 6\nwait 50ms\nslow-disk 0ms on 1\nexpect value 1 6 within 20ms\n",
+      "1", EXIT_OK },
 };
 
 static const struct store_row library_rows[] = {
@@ -47,20 +61,6 @@ static const struct store_row library_rows[] = {
       "1..2", EXIT_OK },
     { "a race around a fast sync is found", "copies", "load 200/s\nwait 1s\n", "1..5",
       EXIT_UNSAFE },
-    { "a message arrives during a slow sync", "copies",
-      "slow-disk 50ms on 1\nevery 10s put 1 5\nwait 10ms\nput 2 6\nexpect value 1 5 within 50ms\n",
-      "1", EXIT_UNSAFE },
-    { "a timer expires during a slow fsync", "fsync",
-      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
-    { "a timer expires during a slow fdatasync", "fdatasync",
-      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
-    { "a timer expires during a write with O_DSYNC", "dsync",
-      SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
-    { "a slow sync is delayed only once", "fsync",
-      SLOW_DISK "every 10s put 1 6\nwait 3010ms\nexpect value 1 6 within 20ms\n", "1", EXIT_OK },
-    { "a repaired disk ends a sync at once", "fsync",
-      SLOW_DISK "every 10s put 1 6\nwait 50ms\nslow-disk 0ms on 1\nexpect value 1 6 within 20ms\n",
-      "1", EXIT_OK },
 };
 
 static const char *plan_of(const struct store_row *row)
@@ -89,7 +89,7 @@ static void go_has_the_same_results(void **state)
 
     for (const struct store_row *row = both_rows; row < both_rows + COUNT(both_rows); row++)
         assert_code(RUN("sim", "--go", "tests/host/go-overlap", "--go-args", row->style, "--seeds",
-                        row->seeds, "--no-shrink", plan_of(row)),
+                        row->seeds, "--no-shrink", "--declare", "volatile", plan_of(row)),
                     row->code);
 }
 

@@ -4,7 +4,9 @@ package main
 import (
 	"encoding/json"
 	"os"
+	"strings"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -16,14 +18,51 @@ type message struct {
 }
 
 var (
-	lock sync.Mutex
-	data = map[any]any{}
+	lock    sync.Mutex
+	data    = map[any]any{}
+	journal *os.File
 )
+
+func save() {
+	journal.WriteString("a change\n")
+	if os.Args[1] == "fdatasync" {
+		syscall.Fdatasync(int(journal.Fd()))
+	} else if os.Args[1] != "dsync" {
+		journal.Sync()
+	}
+}
+
+func write(key, value any) {
+	changed := map[any]any{}
+	for key, value := range data {
+		changed[key] = value
+	}
+	changed[key] = value
+
+	if strings.HasSuffix(os.Args[1], "sync") {
+		save()
+	} else if os.Args[1] == "copies" {
+		lock.Unlock()
+		save()
+		lock.Lock()
+	}
+	data = changed
+}
+
+func watch() {
+	for strings.HasSuffix(os.Args[1], "sync") {
+		begun := time.Now()
+		time.Sleep(200 * time.Millisecond)
+		if time.Since(begun) > time.Second {
+			os.Exit(9)
+		}
+	}
+}
 
 func execute(body, answer object) {
 	switch key := body["key"]; {
 	case body["type"] == "write":
-		data[key] = body["value"]
+		write(key, body["value"])
 	case body["type"] != "cas":
 		answer["value"] = data[key]
 	case data[key] != body["from"]:
@@ -33,7 +72,7 @@ func execute(body, answer object) {
 			lock.Unlock()
 			lock.Lock()
 		}
-		data[key] = body["to"]
+		write(key, body["to"])
 	}
 }
 
@@ -50,6 +89,13 @@ func handle(request message, begun time.Time) {
 }
 
 func main() {
+	flags := os.O_WRONLY | os.O_CREATE | os.O_APPEND
+	if os.Args[1] == "dsync" {
+		flags |= syscall.O_DSYNC
+	}
+	journal, _ = os.OpenFile("journal", flags, 0o600)
+	go watch()
+
 	for input := json.NewDecoder(os.Stdin); ; {
 		var request message
 		if input.Decode(&request) != nil {

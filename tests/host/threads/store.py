@@ -1,4 +1,4 @@
-"""A store for one node, with one thread for each message. tests/host/go-overlap has the first three of its styles:
+"""A store for one node, with one thread for each message. tests/host/go-overlap has its styles, except `exact`:
 
 locked     is correct
 unlocked   releases its lock between the two halves of a cas
