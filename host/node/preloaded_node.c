@@ -212,22 +212,38 @@ static void take_notice(struct preloaded_node *node, struct channel_notice *noti
     }
 }
 
-void preloaded_node_listen(struct preloaded_node *node, const struct session *session)
+/* Return false if there is none, or if the last one has not been answered. */
+static bool receive_notice(struct preloaded_node *node, const struct session *session)
 {
     struct channel_notice notice;
-    int channel = child_channel(session->child);
-    while (!node->is_waiting &&
-           recv(channel, &notice, sizeof(notice), MSG_DONTWAIT) == sizeof(notice))
-        take_notice(node, &notice);
+    if (node->is_waiting) return false;
+    if (recv(child_channel(session->child), &notice, sizeof(notice), MSG_DONTWAIT) !=
+        sizeof(notice))
+        return false;
+
+    take_notice(node, &notice);
+    return true;
+}
+
+static void receive_all_notices(struct preloaded_node *node, const struct session *session)
+{
+    while (receive_notice(node, session)) continue;
+    child_forget_wait(session->child);
 
     if (session->is_ready && !node->has_claimed)
         refuse(node, "reads `init` past Ringside's library, with a rare call, or as a static "
                      "program, or in a pipeline or a container (for Go, use --go DIR)");
 }
 
+void preloaded_node_listen(struct preloaded_node *node, const struct session *session)
+{
+    if (!node->has_claimed) receive_all_notices(node, session);
+    else if (child_take_notice(session->child)) receive_notice(node, session);
+}
+
 void preloaded_node_note_exit(struct preloaded_node *node, const struct session *session)
 {
-    preloaded_node_listen(node, session);
+    receive_all_notices(node, session);
 
     /* a thread that blocks this signal dies before the library can name the call */
     if (child_has_died_of(session->child, SIGSYS))

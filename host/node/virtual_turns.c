@@ -255,7 +255,8 @@ static void run_node(struct node *node)
             virtual_node_check_memory(node);
     }
 
-    child_read_stderr(session->child);
+    /* the library ends a turn after all output, whereas `idle` can overtake stderr */
+    if (!node->nodes->is_preloaded || !session->is_idle) child_read_stderr(session->child);
     session_check_threads(session);
 
     if (session->has_declined_clock && is_undecided(node->nodes))

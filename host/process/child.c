@@ -33,14 +33,21 @@ enum { PIPE_BYTES = 4096, REASON_SIZE = 400 };
  * immediately. The wait is repeated while the program uses a CPU or waits for one. */
 enum { EXIT_LOOK_MS = 100, EXIT_CPU_MS = 5000, EXIT_MAX_MS = 60000 };
 
+/* What child_wait has found, and has not been read since. Most turns have no output, so this saves
+ * most system calls. */
+struct readiness {
+    bool is_known; /* if not, all pipes must be read, and the program may have exited */
+    bool has_notice, has_output, has_errors;
+};
+
 struct node_child {
     pid_t reaper;
     bool has_ended;
     int signal_number; /* the signal that has killed the program, or 0 */
     int exit_code;     /* or 0 */
     bool has_closed_stderr;
-    bool has_only_file_call; /* true if child_wait has just found that, and no output */
-    bool has_closed_stdin;   /* true if the program has closed its stdin */
+    struct readiness ready;
+    bool has_closed_stdin; /* true if the program has closed its stdin */
     /* true if SIGIO is enabled for the program's stdin (see child_notify_when_ready()) */
     bool is_sigio_enabled;
     void (*on_stderr)(void *context, const char *text, size_t length);
@@ -264,12 +271,15 @@ void child_read_stderr(struct node_child *child)
         if (length == 0) child->has_closed_stderr = true;
         if (length <= 0) return;
 
+        bool is_drained = (size_t)length < sizeof(text);
+
         /* a backtrace must name files that the user can open, and the same ones in every run */
         if (child->work != NULL)
             length = (ssize_t)work_directory_hide(child->work, text, (size_t)length);
         panic_scanner_add(&child->scanner, text, (size_t)length);
         write_log(child, text, (size_t)length);
         if (child->on_stderr != NULL) child->on_stderr(child->context, text, (size_t)length);
+        if (is_drained) return;
     }
 }
 
@@ -426,8 +436,9 @@ static bool fill_buffer(struct node_child *child, bool *is_closed)
     memmove(child->buffer, child->buffer + child->consumed, child->filled - child->consumed);
     child->filled -= child->consumed;
     child->consumed = 0;
-    ssize_t received = read(child->stdout_fd, child->buffer + child->filled,
-                            PROTOCOL_LINE_MAX + 1 - child->filled);
+    size_t room = PROTOCOL_LINE_MAX + 1 - child->filled;
+    ssize_t received = read(child->stdout_fd, child->buffer + child->filled, room);
+    child->ready.has_output = received == (ssize_t)room;
     *is_closed = received == 0;
     if (received <= 0) return false;
     child->filled += (size_t)received;
@@ -442,15 +453,21 @@ size_t child_unfinished_line(const struct node_child *child, const char **line)
 
 enum child_event child_read(struct node_child *child, const char **line, size_t *length)
 {
-    bool is_closed = false, is_quiet = child->has_only_file_call;
-    child->has_only_file_call = false;
+    bool is_closed = false;
     if (child->pending != NULL) continue_write(child);
     for (;;) {
         enum child_event event = next_line(child, line, length);
-        if (event != CHILD_NOTHING || is_quiet) return event;
-        if (!fill_buffer(child, &is_closed)) break;
+        if (event != CHILD_NOTHING) return event;
+
+        bool is_drained = child->ready.is_known && !child->ready.has_output;
+        if (is_drained || !fill_buffer(child, &is_closed)) break;
     }
-    child_read_stderr(child);
+
+    const struct readiness ready = child->ready;
+    child_forget_wait(child);
+    if (ready.has_errors || !ready.is_known) child_read_stderr(child);
+    if (ready.is_known) return CHILD_NOTHING;
+
     struct pollfd input = { child->stdin_fd, 0, 0 };
     if (poll(&input, 1, 0) > 0) child->has_closed_stdin = true; /* the pipe has no reader */
     if (is_closed) return wait_for_exit(child, "closed its standard output");
@@ -465,20 +482,41 @@ enum child_event child_read(struct node_child *child, const char **line, size_t 
 
 bool child_wait(struct node_child *child, uint64_t until_ns)
 {
-    struct pollfd fds[] = { { child->listener, POLLIN, 0 },
-                            { child->stdout_fd, POLLIN, 0 },
-                            { child->has_closed_stderr ? -1 : child->stderr_fd, POLLIN, 0 },
-                            { child->pending != NULL ? child->stdin_fd : -1, POLLOUT, 0 },
-                            { child_channel(child), POLLIN, 0 } };
+    /* in this order, so that output which precedes a file operation or a notice is never missed */
+    enum { LISTENER, CHANNEL, OUTPUT, ERRORS, INPUT };
+    struct pollfd fds[] = {
+        [LISTENER] = { child->listener, POLLIN, 0 },
+        [CHANNEL] = { child_channel(child), POLLIN, 0 },
+        [OUTPUT] = { child->stdout_fd, POLLIN, 0 },
+        [ERRORS] = { child->has_closed_stderr ? -1 : child->stderr_fd, POLLIN, 0 },
+        [INPUT] = { child->stdin_fd, child->pending != NULL ? POLLOUT : 0, 0 },
+    };
+    child_forget_wait(child);
+
     uint64_t now_ns = real_now_ns();
     if (until_ns <= now_ns) return false;
     uint64_t wait_ns = MIN_OF(until_ns - now_ns, NS_PER_S);
     struct timespec wait = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
 
-    /* the listener is checked first, so output that precedes a file operation is never missed */
-    child->has_only_file_call =
-        ppoll(fds, COUNT(fds), &wait, NULL) == 1 && fds[0].revents == POLLIN;
-    return (fds[0].revents & POLLIN) != 0;
+    bool is_ordinary = ppoll(fds, COUNT(fds), &wait, NULL) > 0;
+    for (size_t i = 0; i < COUNT(fds); i++) is_ordinary &= (fds[i].revents & ~fds[i].events) == 0;
+
+    child->ready = (struct readiness){ is_ordinary, .has_notice = fds[CHANNEL].revents != 0,
+                                       .has_output = fds[OUTPUT].revents != 0,
+                                       .has_errors = fds[ERRORS].revents != 0 };
+    return (fds[LISTENER].revents & POLLIN) != 0;
+}
+
+bool child_take_notice(struct node_child *child)
+{
+    bool has_notice = child->ready.has_notice;
+    child->ready.has_notice = false;
+    return has_notice;
+}
+
+void child_forget_wait(struct node_child *child)
+{
+    child->ready = (struct readiness){ 0 };
 }
 
 bool child_needs_service(const struct node_child *child)

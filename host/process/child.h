@@ -77,6 +77,11 @@ void child_read_stderr(struct node_child *child);
 /* Sleep until child_read may have a new result, or until the real time `until_ns`, but for at most
  * one second. Also wake up and return true if a file operation is waiting. */
 bool child_wait(struct node_child *child, uint64_t until_ns);
+/* Return true once if that wait has found a notice on child_channel(). The next calls of child_read
+ * then return all output that has preceded this one notice. */
+bool child_take_notice(struct node_child *child);
+/* Let child_read also look for output that is newer than the last wait. */
+void child_forget_wait(struct node_child *child);
 /* Send SIGIO to this process when the program writes something. Use this instead of child_wait. */
 void child_enable_sigio(struct node_child *child);
 /* Enable or disable SIGIO for when child_is_ready becomes true. Each signal costs a wake-up, so use
