@@ -71,8 +71,9 @@ enum caveat_trait {
     X(SILENT_NODE, "silent-node", INCONCLUSIVE, HIDES_VIOLATIONS,                                  \
       "a node has not reported its state since its restart, or a server has not come back",        \
       "a node must report after each `init`, and a slow server needs a longer `wait`")             \
-    X(AMBIGUOUS_REPORT, "ambiguous-report", NOTE, HIDES_VIOLATIONS,                                \
-      "a snapshot conflicts with a node's log, and its reports lack `last`", NULL)                 \
+    X(AMBIGUOUS_REPORT, "ambiguous-report", INCONCLUSIVE, HIDES_VIOLATIONS,                        \
+      "a snapshot conflicts with a node's log, and its reports lack `last`",                       \
+      "report `last` with each new snapshot, even if it has not changed")                          \
     X(UNCOMPARED_STATE, "uncompared-state", NOTE, 0,                                               \
       "a node's state machine was not compared, because its latest `state_hash` is missing", NULL) \
     X(LATE_REPORTS, "late-reports", NOTE, ONLY_IN_JSON,                                            \

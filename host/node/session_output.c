@@ -105,19 +105,25 @@ static void process_report(struct session *session, const struct state_report *r
     if (reported->has_stored) session_block_after_report(session);
 }
 
-/* The node acts on the state that it has reported. If a stale tail is still in doubt (NL4), later
- * reports can prove that the node has kept it, but no longer that it has deleted it in time. */
+/* The node acts on the state that it has reported. A doubt is noted at once, and perhaps retracted,
+ * because a kill can end this process before the run's end. */
 static void settle_reports(struct session *session)
 {
     if (session->held_threads > 0) return; /* it may have reported half of a change */
 
     struct reporter *reporter = &session->reported.reporter;
     reporter_settle(reporter);
-    if (!reporter_needs_last(reporter)) return;
 
-    node_warnings_add(session->config.files->warnings, CAVEAT_AMBIGUOUS_REPORT,
-                      "report `last` with each new snapshot: without it, Ringside cannot tell "
-                      "whether a node has deleted the entries that conflict with a snapshot");
+    struct node_warnings *warnings = session->config.files->warnings;
+    switch (reporter_update_doubt(reporter)) {
+    case DOUBT_UNCHANGED: break;
+    case DOUBT_RAISED:
+        node_warnings_add(warnings, CAVEAT_AMBIGUOUS_REPORT,
+                          "a report of a snapshot lacks `last`, so the node may have kept entries "
+                          "that conflict with the snapshot");
+        break;
+    case DOUBT_ENDED: node_warnings_retract(warnings, CAVEAT_AMBIGUOUS_REPORT); break;
+    }
 }
 
 static void process_init_ok(struct session *session, const struct protocol_message *message)

@@ -43,10 +43,18 @@ bool reporter_has_log(const struct reporter *reporter)
     return knows_any(reporter, STATE_BIT(ENTRIES)) || (reporter->members & runs) == runs;
 }
 
-bool reporter_needs_last(const struct reporter *reporter)
+enum doubt_change reporter_update_doubt(struct reporter *reporter)
 {
-    return reporter->has_lost_track ||
-           (reporter->log.doubtful.term != 0 && reporter_has_log(reporter));
+    if (reporter->has_lost_track) return DOUBT_RAISED;
+
+    struct stale_tail tail = reporter->log.doubtful;
+    bool is_new = tail.term != 0 && reporter_has_log(reporter) && reporter->doubted_index == 0;
+    bool has_ended = reporter->has_ended_doubt;
+    if (is_new) reporter->doubted_index = tail.snapshot.index;
+    reporter->has_ended_doubt = false;
+
+    if (is_new == has_ended) return DOUBT_UNCHANGED;
+    return is_new ? DOUBT_RAISED : DOUBT_ENDED;
 }
 
 state_set reporter_members(const struct reporter *reporter)
@@ -706,6 +714,19 @@ static struct node_log_change copy_log(struct reporter *reporter, const struct s
     return change;
 }
 
+/* Only a log that still ends with its snapshot shows that the stale tail was deleted. New entries
+ * or a newer snapshot would also have replaced a tail that the node had kept. */
+static void follow_doubt(struct reporter *reporter, const struct state_report *report)
+{
+    const struct node_log *log = &reporter->log;
+    uint64_t index = reporter->doubted_index;
+    bool is_still_open = log->doubtful.term != 0 && log->doubtful.snapshot.index == index;
+    if (index == 0 || is_still_open) return;
+
+    reporter->has_ended_doubt = state_has(report, STATE_LAST) && report->last == index;
+    reporter->doubted_index = 0;
+}
+
 /* Find out what is on the disk. `installs` is true if a snapshot has just replaced a known log. */
 static void copy_disk(struct reporter *reporter, const struct state_report *report, bool installs)
 {
@@ -786,6 +807,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
 
     reporter->members |= report->members;
     effect.log = copy_log(reporter, report);
+    follow_doubt(reporter, report);
     copy_disk(reporter, report, !effect.is_new_log && effect.log.snapshot.index != 0);
     copy_members(reporter, report);
     copy_configuration(&reporter->now, report);

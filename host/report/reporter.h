@@ -75,6 +75,9 @@ struct reporter { /* other modules only read the members */
     bool has_state;      /* true once the node has reported its term, and all of its log if any */
     state_set members;   /* the STATE_BIT of each member that was reported */
     bool has_lost_track; /* a report did not show where the log ends, so the log was withdrawn */
+    uint64_t
+        doubted_index;    /* it has acted while the entries after this were in doubt (NL4), or 0 */
+    bool has_ended_doubt; /* a report has shown since then that they are gone */
     bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
     uint64_t
         restored_index; /* of a snapshot that it has loaded or installed, until a hash follows */
@@ -93,6 +96,8 @@ struct report_effect {
     bool has_counted; /* true if a new commit index would be this node's decision as the leader */
     struct node_log_change log;
 };
+
+enum doubt_change { DOUBT_UNCHANGED, DOUBT_RAISED, DOUBT_ENDED };
 
 void reporter_open(struct reporter *reporter, const struct reporter_config *config);
 void reporter_close(struct reporter *reporter);
@@ -121,9 +126,9 @@ state_set reporter_members(const struct reporter *reporter);
 struct last_seen reporter_last_seen(const struct reporter *reporter);
 /* Return true if the terms of the log are known. */
 bool reporter_has_log(const struct reporter *reporter);
-/* Return true if a rule cannot be checked, because the node has installed a snapshot, or may have,
- * without reporting `last`. */
-bool reporter_needs_last(const struct reporter *reporter);
+/* Call this after reporter_settle(). A doubt is raised if a rule cannot be checked, because the
+ * node has installed a snapshot, or may have, without `last`. A later report can end it. */
+enum doubt_change reporter_update_doubt(struct reporter *reporter);
 /* Fill in the status page members that come from a node's reports. */
 void reporter_fill_page(const struct reporter *reporter, struct status_page *page);
 

@@ -30,7 +30,7 @@ struct remark {
 };
 struct record {
     atomic_bool is_taken;
-    _Atomic uint64_t times; /* only for counted remarks */
+    _Atomic uint64_t times; /* not for quotes */
     struct remark remark;
 };
 struct calls {
@@ -131,8 +131,17 @@ void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, co
 
     /* a note leaves room for warnings, because only these change a verdict */
     bool is_note = caveat_rows[kind].consequence == CONSEQUENCE_NOTE;
-    store(warnings, 0, is_note ? NODE_WARNINGS_MAX / 2 : NODE_WARNINGS_MAX,
-          make_remark(kind, text));
+    int end = is_note ? NODE_WARNINGS_MAX / 2 : NODE_WARNINGS_MAX;
+    struct record *record = store(warnings, 0, end, make_remark(kind, text));
+    if (record != NULL) atomic_fetch_add(&record->times, 1);
+}
+
+void node_warnings_retract(struct node_warnings *warnings, enum caveat_kind kind)
+{
+    for (int slot = 0; slot < NODE_WARNINGS_MAX; slot++) {
+        struct record *record = atomic_load(&warnings->slots[slot]);
+        if (record != NULL && record->remark.kind == kind) atomic_fetch_sub(&record->times, 1);
+    }
 }
 
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text)
@@ -159,6 +168,8 @@ void node_warnings_read(struct node_warnings *warnings, bool has_failed, struct 
         if (record == NULL) continue;
 
         const struct remark *remark = &record->remark;
+        if (!remark->is_quote && atomic_load(&record->times) == 0) continue;
+
         bool is_excuse = (caveat_rows[remark->kind].traits & EXCUSES_FAILURE) != 0;
         if (!has_failed && (remark->is_hint || is_excuse)) continue;
 

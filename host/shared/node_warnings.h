@@ -24,7 +24,11 @@ void node_warnings_clear(struct node_warnings *warnings);
 /* Keep the start of an untrusted text, unless it is known or there are NODE_WARNINGS_MAX. */
 void node_warnings_add(struct node_warnings *warnings, enum caveat_kind kind, const char *format,
                        ...) __attribute__((format(printf, 3, 4)));
-/* The same for a `warning` message of a node. A hint names a mistake that need not do harm. */
+/* Take back one call of node_warnings_add() with this kind, which must have only one text. The text
+ * is left out when all of its calls have been taken back. */
+void node_warnings_retract(struct node_warnings *warnings, enum caveat_kind kind);
+/* The same as node_warnings_add(), for a `warning` message of a node. A hint names a mistake that
+ * need not do harm. */
 void node_warnings_quote(struct node_warnings *warnings, bool is_hint, const char *text);
 /* Return true if a node has sent such a message. */
 bool node_warnings_has_quotes(const struct node_warnings *warnings);

@@ -12,7 +12,7 @@
 
 #define SCRIPTED "tests/host/programs/scripted.py "
 #define RESTYLED "tests/host/programs/restyled.py "
-#define ASKS_FOR_LAST "note: report `last`"
+#define ASKS_FOR_LAST "no verdict: a report of a snapshot lacks `last`"
 #define VARIANT "tests/host/programs/variant.py "
 
 /* Most scripts end before the restart of peer 1, so that their runs get no verdict. */
@@ -200,7 +200,7 @@ static void script_gets_its_verdict(void **state)
         snprintf(node, sizeof(node), RESTYLED "%s %s", styles[i], script->node);
         struct output output = run_script(node, NULL);
 
-        bool is_undecided = has_no_failure(output) && strstr(output.out, ASKS_FOR_LAST) != NULL;
+        bool is_undecided = output.code == EXIT_INPUT && strstr(output.out, "lacks `last`") != NULL;
         if (is_undecided) assert_contains(script->node, "-tail");
         else assert_verdict(output, script->failure);
     }
@@ -278,24 +278,27 @@ static void step_gets_its_verdict(void **state)
 
 static const struct tail {
     const char *node;
-    bool warns;
+    bool is_open;
 } tails[] = {
     { SCRIPTED "hides-tail", true },
     { SCRIPTED "hides-durable-tail", true },
     { SCRIPTED "overwrites-hidden-tail", true },
+    { SCRIPTED "overwrites-tail-with-last", true },
+    { SCRIPTED "drops-tail-in-next-turn", false },
     { SCRIPTED "drops-tail-in-next-line", false },
     { SCRIPTED "replaces-tail-in-next-line", false },
 };
 
-static void only_an_undecided_tail_warns(void **state)
+static void only_an_undecided_tail_gets_no_verdict(void **state)
 {
     const struct tail *tail = *state;
-    struct output output = run_script(tail->node, NULL);
-    assert_verdict(output, NULL);
-    assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, tail->warns);
-    if (tail->warns)
-        assert_contains(run_script(tail->node, "-v").out,
-                        "no violation found, but see the caveats");
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 3\n");
+    struct output output = RUN("sim", "--node", tail->node, plan, "-v");
+    assert_int_equal(output.code, tail->is_open ? EXIT_INPUT : EXIT_OK);
+    if (!tail->is_open) return;
+
+    assert_contains(output.out, ASKS_FOR_LAST);
+    assert_contains(output.out, "no violation found, but see the caveats");
 }
 
 static void removed_leader_must_step_down(void **state)
@@ -482,8 +485,10 @@ static void omitted_members_never_fail_a_correct_node(void **state)
 
         struct output output =
             RUN("sim", "--no-shrink", "--node", node, "tests/host/stale-tail.plan");
-        if (output.code != EXIT_OK) fail_msg("%s\n%s%s", node, output.out, output.err);
-        assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, (subset & LAST) && !hides_log);
+        bool is_open = (subset & LAST) && !hides_log;
+        if (output.code != (is_open ? EXIT_INPUT : EXIT_OK))
+            fail_msg("%s\n%s%s", node, output.out, output.err);
+        assert_int_equal(strstr(output.out, ASKS_FOR_LAST) != NULL, is_open);
     }
 }
 
@@ -624,7 +629,7 @@ int main(void)
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(steps, node, step_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
-    GROUP_ROWS_WITH(tails, node, only_an_undecided_tail_warns, sandbox_setup,
+    GROUP_ROWS_WITH(tails, node, only_an_undecided_tail_gets_no_verdict, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(real_scripts, node, script_gets_its_verdict_in_real_time, sandbox_setup,
                     sandbox_teardown_failed);

@@ -150,8 +150,8 @@ static const struct {
 } elsewhere[] = {
     { CAVEAT_UNKNOWN_LAB_STEP, "tests/host/course_grade.sh", "not checked: line",
       "Snapshot does not discard the log" },
-    { CAVEAT_AMBIGUOUS_REPORT, "tests/host/node_reports_test.c", "only_an_undecided_tail_warns",
-      "shows-hidden-tail" },
+    { CAVEAT_AMBIGUOUS_REPORT, "tests/host/node_reports_test.c",
+      "only_an_undecided_tail_gets_no_verdict", "shows-hidden-tail" },
     { CAVEAT_MISSED_EVENTS, "tests/check/safety_correct_peers_test.c",
       "missed_events_cause_no_violation", "one-vote" },
     { CAVEAT_MISSED_STATE, "tests/check/safety_correct_peers_test.c",

@@ -149,6 +149,8 @@ SCRIPTS |= {
     "overwrites-hidden-tail": VAGUE + [(6, 1, log(W))],
     "drops-tail-in-next-line": VAGUE + [(5, 1, dict(last=1))],
     "replaces-tail-in-next-line": VAGUE + [(5, 1, log(W))],
+    "drops-tail-in-next-turn": VAGUE + [(6, 1, dict(last=1))],
+    "overwrites-tail-with-last": VAGUE + [(6, 1, log(W) | dict(last=2))],
     "extends-hidden-tail": VAGUE + [(6, 1, log((3, 2, "")))],
     "shows-hidden-tail": VAGUE + [(6, 1, dict(last=2))],
     "hides-durable-tail": VAGUE + [(4, 1, dict(durable=2))],
