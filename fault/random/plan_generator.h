@@ -36,6 +36,7 @@ struct plan_generator {
     enum program_kind kind;
     bool is_graded, lacks_cas, has_own_files; /* see struct node_traits */
     bool lacks_syncs; /* no peer would lose unsynced data, so `power-cut` is printed as `kill` */
+    uint32_t value_bytes_max; /* 0 if the program accepts only integers */
     FILE *file;
 
     /* drawn once */
@@ -174,6 +175,12 @@ void generator_print_swarm(struct plan_generator *plan);
 
 /* ---- fault/random/random_crashes.c: a crash at every point ---- */
 void generator_print_crash_tour(struct plan_generator *plan);
+
+/* ---- fault/random/random_storage.c: damage to a disk that only a later read shows ---- */
+enum { LATE_CRASHES_NEED = THREE_VOTERS | CLIENTS | RESTARTS | VIRTUAL_CLOCK | ANY_TIMING };
+void generator_print_late_crashes(struct plan_generator *plan);
+/* Cut the power while large values are being written, if the program accepts them. */
+void generator_print_torn_values(struct plan_generator *plan);
 
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require that the value 1 can be written to `key`, and read back. */

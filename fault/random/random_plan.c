@@ -21,11 +21,13 @@ struct plan_kind {
     trait_set needs;                            /* without these traits, the plan has mixed moves */
     enum prelude prelude;
     bool chooses_leaders;
-    enum { NO_CRASHES, CRASH_POINTS, CRASH_TOUR } crashes; /* only if the program has files */
+    /* only if the program has files */
+    enum { NO_CRASHES, CRASH_POINTS, CRASH_TOUR, LATE_CRASHES } crashes;
 };
 
 static unsigned crashes_of(const struct plan_generator *plan, const struct plan_kind *kind)
 {
+    if (kind->crashes == LATE_CRASHES && !has(plan, LATE_CRASHES_NEED)) return NO_CRASHES;
     return plan->has_own_files && has(plan, RESTARTS) ? kind->crashes : NO_CRASHES;
 }
 
@@ -76,8 +78,9 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed, const stru
             program_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
     if (program_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
-    bool needs_all_voters = kind->prelude != NO_PRELUDE || kind->chooses_leaders ||
-                            crashes_of(plan, kind) == CRASH_TOUR;
+    unsigned crashes = crashes_of(plan, kind);
+    bool is_scripted = kind->chooses_leaders || crashes == CRASH_TOUR || crashes == LATE_CRASHES;
+    bool needs_all_voters = kind->prelude != NO_PRELUDE || is_scripted;
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && !needs_all_voters && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
@@ -331,6 +334,8 @@ static void print_late_snapshots(struct plan_generator *plan)
  * matters in real time, where few plans can run and the answers are often the only evidence. */
 static void print_outages(struct plan_generator *plan)
 {
+    generator_print_torn_values(plan);
+
     plan->load_keys = 40;
     emit(plan, "load put+get 60/s keys %u clients 12", plan->load_keys);
 
@@ -356,8 +361,9 @@ static const struct plan_kind plan_kinds[] = {
     { 5, 13, print_depositions, .needs = THREE_VOTERS | CLIENTS },
     { 3, 4, print_late_snapshots, .needs = THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER },
     { 10, 11, print_idle_moves, .needs = THREE_VOTERS | LOGS },
-    { 19, 45, print_mixed_moves, .needs = 0 },
+    { 12, 45, print_mixed_moves, .needs = 0 },
     /* each crash costs a new process, so most plans have no crash points */
+    { 7, 0, print_mixed_moves, .crashes = LATE_CRASHES },
     { 5, 0, print_mixed_moves, .crashes = CRASH_POINTS },
     { 14, 0, print_mixed_moves, .crashes = CRASH_TOUR },
     { 17, 0, generator_print_swarm, .needs = SWARM_NEEDS },
@@ -392,6 +398,10 @@ static void print_safety_phase(struct plan_generator *plan, const struct plan_ki
     }
 
     unsigned crashes = crashes_of(plan, kind);
+    if (crashes == LATE_CRASHES) {
+        generator_print_late_crashes(plan);
+        return;
+    }
     if (crashes == CRASH_TOUR && has(plan, THREE_VOTERS)) {
         generator_print_crash_tour(plan);
         return;
@@ -431,7 +441,8 @@ static char *generate(uint64_t seed, enum program_kind program, trait_set traits
     plan.is_graded = node->is_graded;
     plan.lacks_cas = node->lacks_cas;
     plan.has_own_files = node->has_own_files;
-    if (plan.peers > 1) plan.traits |= plan_traits_of_messages(node); /* a sole node sends none */
+    plan.value_bytes_max = node->is_polled ? 0 : node->value_bytes_max; /* see random_server.c */
+    if (plan.peers > 1) plan.traits |= plan_traits_of_messages(node);   /* a sole node sends none */
     plan.lacks_syncs = program_has(program, RUNS_PROGRAM) ? !(node->members & STATE_BIT(SYNCS))
                                                           : has(&plan, REAL_TIME);
     if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;

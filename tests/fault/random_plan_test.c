@@ -43,6 +43,8 @@ static void assert_tolerated(const struct command *command, const struct node_tr
     if (traits->only_elects) assert_false(verb == VERB_LOAD || verb_is_operation(verb));
     if (traits->needs_order) assert_int_equal(command->rule.dup_ppm + command->rule.reorder_ppm, 0);
     if (traits->replies_once) assert_false(command->rule.dups_old);
+    if (verb == VERB_LOAD)
+        assert_in_range(command->load.bytes, 0, MAX_OF(traits->value_bytes_max, LOAD_BYTES));
 }
 
 static void plans_suit_any_combination_of_traits(void **state)
@@ -60,6 +62,8 @@ static void plans_suit_any_combination_of_traits(void **state)
                                       .checks_quorum = bits & 32,
                                       .replies_once = (bits & 64) != 0,
                                       .must_be_fast = (bits & 64) != 0,
+                                      .has_own_files = (bits & 128) && (bits & 1),
+                                      .value_bytes_max = (uint16_t[]){ 0, 16, 700, 9000 }[seed % 4],
                                       .only_elects = seed % 7 == 0,
                                       .election_ms = (uint32_t[]){ 0, 10, 30000 }[seed % 3],
                                       .members = (uint32_t)(bits >> 32) | (seed % 2 ? PAPER : 0) };
