@@ -50,9 +50,20 @@ static bool add_bare_note(struct out *out, const struct step_change *change)
     return true;
 }
 
+static void add_inferred(struct out *out, const struct step_change *change)
+{
+    if (change->kind == CHANGED_ROLE)
+        out_add(out, change->to == LEADER ? "becomes leader" : "stops being leader");
+    else out_add(out, "has lost its vote for peer %llu", U(change->from));
+}
+
 static void add_effect(struct out *out, const struct step_change *change)
 {
     if (add_bare_note(out, change)) return;
+    if (change->is_inferred) {
+        add_inferred(out, change);
+        return;
+    }
 
     switch (change->kind) {
     case CHANGED_TERM: add_values(out, "term", change); break;
@@ -90,6 +101,7 @@ static void add_effect(struct out *out, const struct step_change *change)
     case CHANGED_COMPACTION: out_add(out, "discards the start of its log"); break;
     case CHANGED_SAVE: out_add(out, "calls Save"); break;
     case CHANGED_CALL: out_add(out, "makes a Call with term %llu", U(change->to)); break;
+    case CHANGED_ACKNOWLEDGMENT: add_entries(out, "replies success=true for", change); break;
     case CHANGED_SENT_COMMANDS:
         add_range(out, "sends command", "sends commands", change);
         out_add(out, " on applyCh");

@@ -53,7 +53,9 @@ struct last_step {
     struct step_line lines[STEP_LINES_MAX];
     char texts[STEP_TEXTS_BYTES]; /* null-terminated and printable */
 };
+enum { COMPARED_VALUES_BYTES = 2048 };
 struct last_steps {
+    char values[COMPARED_VALUES_BYTES]; /* that the rule has compared, as whole lines */
     uint32_t count;
     struct last_step step[LAST_STEPS_MAX]; /* oldest first */
 };

@@ -13,6 +13,7 @@ void steps_print(const struct last_steps *steps, struct tap *tap)
 
     char text[LAST_STEPS_TEXT_BYTES] = "";
     last_steps_print(&(struct out){ text, sizeof(text), 0 }, steps, STEPS_WIDTH);
+    tap_listing(tap, steps->values);
     tap_comment(tap, HEADING);
     tap_listing(tap, text);
 }
@@ -21,7 +22,7 @@ void steps_print_plain(const struct last_steps *steps, FILE *file)
 {
     char text[LAST_STEPS_TEXT_BYTES] = "";
     last_steps_print(&(struct out){ text, sizeof(text), 0 }, steps, STEPS_WIDTH);
-    if (steps->count > 0) fprintf(file, HEADING "\n%s", text);
+    if (steps->count > 0) fprintf(file, "%s" HEADING "\n%s", steps->values, text);
 }
 
 static void set_text(json_t *object, const char *key, const char *text)
@@ -60,9 +61,11 @@ static json_t *change_json(const struct step_change *change)
     json_t *object = json_pack("{ss}", "of", step_change_words[change->kind]);
     bool has_values = change->from != 0 || change->to != 0;
     bool has_old_value = change->kind != CHANGED_FIRST_MATCH_INDEX && change->kind != CHANGED_CALL;
-    if (has_values && has_old_value)
+    bool hides_from = change->is_inferred && change->kind == CHANGED_ROLE && change->to == LEADER;
+    bool hides_to = change->is_inferred && !hides_from;
+    if (has_values && has_old_value && !hides_from)
         json_object_set_new(object, "from", value_json(change, change->from));
-    if (has_values) json_object_set_new(object, "to", value_json(change, change->to));
+    if (has_values && !hides_to) json_object_set_new(object, "to", value_json(change, change->to));
 
     set_count(object, "term", change->term);
     set_count(object, "follower", change->follower);

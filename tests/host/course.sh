@@ -526,7 +526,7 @@ bugs() {
             fails sim --seeds 1..100 --record found.rec --no-blame
             says 'ringside sim --course lab found-smallest.plan'
             fails sim --no-shrink found-smallest.plan
-            [ -n "${ALL_BUGS:-}" ] || says 'vote peer . -> none'
+            [ -n "${ALL_BUGS:-}" ] || says 'has lost its vote for peer'
         fi
         case $expected in
         *[' <']*) says "^FAIL .*$(worded "$expected")" ;;
@@ -716,7 +716,6 @@ reply_shows_its_own_term() {
         -e 's/^\trf.role = leader/&; if len(rf.peers) == 5 { panic(1) }/'
     printf 'cluster 5\nwait leader\n' >plan
     fails sim --no-shrink --no-blame plan
-    says 'sends peer .: RequestVoteReply term=0'
     says 'reads from peer .: RequestVoteReply term=0'
 }
 

@@ -442,14 +442,14 @@ rules() {
     says 'the tester is satisfied, but a safety rule is broken'
     says 'first broken rule: at [0-9.]* s, one-vote'
     says 'peer . restarts'
-    says 'vote peer . -> none'
+    says 'has lost its vote for peer'
 
     new_lab
     sed -i 's/^\tvotes := 1$/&; rf.lead()/' lab/raft/raft.go
     fail_late 't.Fatal("on purpose")'
     exits 3 tests AfterCuts --seeds 1
     says 'first broken rule: .* election-safety: peer .* became leader'
-    says 'follower -> leader' # two lines have changed the role, so neither gets this change
+    says 'becomes leader' # two lines have changed the role, so neither gets this change
     says 'peer . reads from peer .: RequestVote'
     says "changes its role in lead (raft.go:$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)), from raft.go"
 }

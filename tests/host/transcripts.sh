@@ -32,6 +32,11 @@ course_layout() {
     never_says 'report\|declar\|error [0-9]\|code [0-9]' # a student writes none of these
 }
 
+evidence_layout() {
+    needs_go
+    is_current tests/ctl/terminal/evidence.md
+}
+
 fitting_layout() { is_current tests/ctl/terminal/fit.md; }
 
 holdups_layout() { is_current tests/ctl/terminal/holdups.md; }
@@ -105,5 +110,5 @@ stale_output_is_noticed() {
 }
 
 [ $# -gt 0 ] || set -- go_layout stuck_go_node course_layout fitting_layout holdups_layout message_rules_layout server_layout readme course_guide \
-    node_guide library_guide server_guide reference disk_reference stale_output_is_noticed
+    evidence_layout node_guide library_guide server_guide reference disk_reference stale_output_is_noticed
 run_tests true "$@"

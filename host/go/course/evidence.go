@@ -15,6 +15,9 @@ func (c *calibration) check() {
 		if isKnown {
 			c.guesses.term.expect(p.raft, differs, func(guess int) bool { return guess == term })
 			c.guesses.roles = filter(c.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
+			for _, guess := range c.guesses.roles {
+				guess.learn(p.raft, p.provenRole(term, isLeader))
+			}
 		}
 		if isLeader && p.me != c.isolated && term > leader.Term {
 			leader = fact{term, p.me}
@@ -45,6 +48,20 @@ func (c *calibration) check() {
 	if c.logs == nil && c.hasLeader() && c.lastStarted >= distinctIndex {
 		c.logs = guessLog(reflect.ValueOf(c.peers[c.leader].raft), c.lastStarted)
 	}
+}
+
+// provenRole returns "" unless GetState or the RPCs of this term show the role.
+func (p *peer) provenRole(term int, isLeader bool) string {
+	hasLeader := term > 0 && p.leader.Term == term
+	switch {
+	case isLeader:
+		return "leader"
+	case hasLeader && p.leader.Peer != p.me && p.campaign <= term:
+		return "follower"
+	case !hasLeader && p.hasVotedForItself && p.vote == (fact{term, p.me}) && p.campaign == term:
+		return "candidate"
+	}
+	return ""
 }
 
 // checkLateAnswer runs as soon as GetState has got the lock. Some Rafts hold it whenever all goroutines are blocked.

@@ -247,12 +247,13 @@ func guessCommit(r raft) (list readers[int]) {
 // A roleGuess is a field that has one value in all leaders, and only in them.
 type roleGuess struct {
 	field
-	isLeader map[any]bool // by the values so far
+	isLeader map[any]bool   // by the values so far
+	names    map[any]string // the role that a value has always stood for, or "" if it has stood for several
 }
 
 func guessRoles(sample reflect.Value) (list []roleGuess) {
 	for _, f := range fieldsOf(sample, isScalar) {
-		list = append(list, roleGuess{f, map[any]bool{}})
+		list = append(list, roleGuess{f, map[any]bool{}, map[any]string{}})
 	}
 	return list
 }
@@ -266,6 +267,27 @@ func (g roleGuess) fits(r raft, isLeader bool) bool {
 	}
 	g.isLeader[value] = isLeader
 	return true
+}
+
+// learn takes the role that a peer's RPCs prove at this moment, or "".
+func (g roleGuess) learn(r raft, role string) {
+	value := scalar(g.of(r))
+	if old, isKnown := g.names[value]; role != "" && isKnown && old != role {
+		g.names[value] = ""
+	} else if role != "" {
+		g.names[value] = role
+	}
+}
+
+// role returns "" if the current value has no name of its own, as that of a pre-candidate may not.
+func (g roleGuess) role(r raft) string {
+	value := scalar(g.of(r))
+	for other, name := range g.names {
+		if other != value && name == g.names[value] {
+			return ""
+		}
+	}
+	return g.names[value]
 }
 
 // A column is a field of each element of a slice, or the element itself.

@@ -195,7 +195,7 @@ func (n *node) Advance(now time.Duration) {
 			n.settle()
 			n.nextLook = now + quietTime
 		} else if n.peer.witness.hasNotes() {
-			n.peer.witness.flush("")
+			n.peer.witness.flush()
 		}
 	}
 	sched.CheckDeadlock()
@@ -247,11 +247,11 @@ func (n *node) serve(h *handler, request ringside.Message) {
 	endWatch := n.watchSaves()
 	reply := n.peer.handle(peerNumber(request.Src), request.Op, request.Data)
 	saved := endWatch()
+	n.sendReply(h, n.peer.withApplied(reply.replyBody(request.ID, request.Term)))
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
 		promised := span{reply.covered.first, reply.lastPromised(n.peer.guesses.replyIndexes)}
-		n.acks = append(n.acks, ack{request.Op, request.Data, promised, saved, n.reporter.durable})
+		n.acks = append(n.acks, ack{request.Op, request.Data, promised, saved, n.reporter.durable, n.outbox[len(n.outbox)-1].deed})
 	}
-	n.sendReply(h, n.peer.withApplied(reply.replyBody(request.ID, request.Term)))
 }
 
 // An attempt is a call of Start.
@@ -340,7 +340,7 @@ func (n *node) settle() {
 	sched.Run()
 	next := n.reporter.status
 	isKnown := next.readRole(n.peer)
-	n.peer.witness.flush(next.roleIf(isKnown))
+	n.peer.witness.flush()
 	if sched.Failure != nil || !n.writeSaves() {
 		return
 	}

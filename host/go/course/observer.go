@@ -220,7 +220,7 @@ func (m *incarnation) hasNotes() bool { return m.peer.witness.hasNotes() }
 // flushNotes is for notes that no report follows.
 func (m *incarnation) flushNotes() {
 	if m.hasNotes() {
-		m.peer.witness.flush("")
+		m.peer.witness.flush()
 	}
 }
 
@@ -343,7 +343,7 @@ func (o *Observer) report(m *incarnation) {
 
 	next := m.reporter.status
 	isKnown := next.readRole(m.peer)
-	if m.peer.witness.flush(next.roleIf(isKnown)); isKnown {
+	if m.peer.witness.flush(); isKnown {
 		o.judge(m, func() {
 			o.findBase(m)
 			m.publish(next)

@@ -68,14 +68,6 @@ func (s *status) readRole(p *peer) bool {
 	return true
 }
 
-// roleIf returns "" unless the role is known, and Raft has not failed in the middle of a change.
-func (s status) roleIf(isKnown bool) string {
-	if !isKnown || sched.Failure != nil {
-		return ""
-	}
-	return s.role
-}
-
 // readProgress updates the applied and the commit index. In many solutions, a follower's commit index goes
 // back or passes the end of its log, which does no harm.
 func (s *status) readProgress(p *peer) {

@@ -23,6 +23,7 @@ type ack struct {
 
 	saved   savedData // while the handler ran
 	durable int       // the last index that was reported as saved when the handler returned
+	reply   *deed
 }
 
 // A savedData contains all that the Persister has held during one handler. Its last contents would not do: after the
@@ -109,7 +110,8 @@ func (n *node) write(r record) {
 // checkGap fails at once, because a snapshot from the leader often hides the loss.
 func (n *node) checkGap() {
 	if log, isKnown := n.peer.readLog(); isKnown && log.first > larger(n.peer.base.index, n.peer.applied)+1 {
-		aboutSnapshot.FailUnsafe("Raft has restarted with a gap between its snapshot and its log")
+		aboutSnapshot.FailUnsafe("Raft has restarted with a gap between its snapshot and its log: "+
+			"the snapshot ends at index %d, and the log begins at %d", larger(n.peer.base.index, n.peer.applied), log.first)
 	}
 }
 
@@ -156,10 +158,12 @@ func (n *node) checkAck(a ack) {
 		isLate := !e.isInAny(a.saved) && e.isInAny(n.peer.peekPersister())
 		isMissing := index > n.reporter.durable && !e.isIn(state)
 		if e.isIn(a.request) && (isLate || isMissing) {
-			if isLate {
-				how = "before its call of Save"
+			subject := sched.Subject{Word: aboutLog.Word, Index: index}
+			if isLate { // the steps must not show the late Save above the reply
+				how, subject = "before its call of Save", aboutEntry(index)
 			}
-			aboutLog.FailUnsafe("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
+			n.peer.witness.noteWrongAck(a.reply, index)
+			subject.FailUnsafe("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
 			return
 		}
 	}

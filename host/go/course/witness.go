@@ -33,9 +33,8 @@ type witness struct {
 	numbers map[subject]int
 	sent    map[subject]sender
 
-	role      string // the values of the fields
-	roleName  string // at the last flush, or "" if it was unknown
-	roleNotes []body // since then
+	role     string // the values of the fields
+	roleName string // what they have stood for in the calibration, or ""
 
 	log  *raftLog // nil before the first look
 	edit *logEdit
@@ -57,18 +56,9 @@ func (w *witness) watch() {
 
 func (w *witness) hasNotes() bool { return len(w.steps.deeds) > 0 }
 
-// flush is called when all goroutines are blocked. It takes the current role, or "".
-func (w *witness) flush(role string) {
+// flush is called when all goroutines are blocked.
+func (w *witness) flush() {
 	w.endEdit()
-
-	// The fields have the student's own constants, so only a single change of the role has known values.
-	if len(w.roleNotes) == 1 && w.roleName != "" && role != "" && role != w.roleName {
-		w.roleNotes[0]["from"], w.roleNotes[0]["to"] = w.roleName, role
-	}
-	if role != "" || len(w.roleNotes) > 0 {
-		w.roleName = role
-	}
-	w.roleNotes = nil
 	w.steps.flush()
 }
 
@@ -142,14 +132,23 @@ func likelyRoles(guesses []roleGuess) []roleGuess {
 }
 
 func (w *witness) compareRole(origin func() sched.Origin) {
-	role := ""
-	for _, guess := range likelyRoles(w.peer.guesses.roles) {
+	role, name := "", ""
+	guesses := likelyRoles(w.peer.guesses.roles)
+	for _, guess := range guesses {
 		role += fmt.Sprintf("%#v ", guess.of(w.peer.raft))
 	}
-	if w.role != "" && role != w.role {
-		w.roleNotes = append(w.roleNotes, w.note("role", origin(), nil).notes...)
+	if len(guesses) == 1 {
+		name = guesses[0].role(w.peer.raft)
 	}
-	w.role = role
+
+	var values body
+	if w.roleName != "" && name != "" && name != w.roleName {
+		values = body{"from": w.roleName, "to": name}
+	}
+	if w.role != "" && role != w.role {
+		w.note("role", origin(), values)
+	}
+	w.role, w.roleName = role, name
 }
 
 // noteSave is called after each Save, also outside of trials.
@@ -163,6 +162,14 @@ func (w *witness) noteSave() {
 func (w *witness) noteWrongCall(term int) {
 	if w.isWatching() {
 		w.note("call", sched.Here(), body{"to": term})
+	}
+}
+
+// noteWrongAck marks the handler whose reply fails the run. That reply is never sent.
+func (w *witness) noteWrongAck(reply *deed, index int) {
+	if w.isWatching() {
+		w.steps.enterDeed(reply)
+		w.Write("ringside", newNote("acknowledgment", sched.Origin{}, nil, body{"from": index, "to": index}))
 	}
 }
 

@@ -230,6 +230,21 @@ static void compare(struct step_changes *changes, enum step_change_kind kind, bo
         append(changes, STEP_CHANGES_MAX, &(struct step_change){ kind, .from = from, .to = to });
 }
 
+/* Keep only what GetState or a field has shown (CG4). A vote is known only for the latest term. */
+static void list_inferred(const struct change_list *list, state_set known, bool is_restart,
+                          struct step_changes *changes)
+{
+    const struct step_state *old = &list->before, *now = &list->state;
+    bool has_new_role = (known & STATE_BIT(ROLE)) && (old->role == LEADER) != (now->role == LEADER);
+    bool lacks_vote = old->vote != PEER_NONE && now->vote == PEER_NONE;
+    bool has_lost_vote = is_restart && old->term == now->term && lacks_vote;
+
+    struct step_change role = { CHANGED_ROLE, .from = old->role, now->role, .is_inferred = true };
+    struct step_change vote = { CHANGED_VOTE, .from = old->vote, .is_inferred = true };
+    if (has_new_role) append(changes, STEP_CHANGES_MAX, &role);
+    if (has_lost_vote) append(changes, STEP_CHANGES_MAX, &vote);
+}
+
 static void list_reported(const struct change_list *list, bool is_restart,
                           struct step_changes *changes)
 {
@@ -244,8 +259,12 @@ static void list_reported(const struct change_list *list, bool is_restart,
 
     clear(changes);
     compare(changes, CHANGED_TERM, known & STATE_BIT(TERM), old->term, now->term);
-    compare(changes, CHANGED_ROLE, known & STATE_BIT(ROLE), old->role, now->role);
-    compare(changes, CHANGED_VOTE, known & STATE_BIT(VOTED_FOR), old->vote, now->vote);
+    if (list->is_lab) {
+        list_inferred(list, known, is_restart, changes);
+    } else {
+        compare(changes, CHANGED_ROLE, known & STATE_BIT(ROLE), old->role, now->role);
+        compare(changes, CHANGED_VOTE, known & STATE_BIT(VOTED_FOR), old->vote, now->vote);
+    }
     compare(changes, CHANGED_LAST_INDEX, is_restart && knows_log, old->last_index, now->last_index);
     compare(changes, CHANGED_SNAPSHOT, knows_snapshot, old->snapshot, now->snapshot);
 
@@ -280,6 +299,7 @@ static bool has_sole_note(const struct change_list *list, const struct step_chan
 /* Return true if the notes already say what a reported change would. */
 static bool is_noted(const struct change_list *list, const struct step_change *change)
 {
+    if (change->is_inferred && change->kind == CHANGED_VOTE) return false;
     return (list->covered & kind_bit(change->kind)) != 0 || has_sole_note(list, change);
 }
 
@@ -331,12 +351,6 @@ static void begin_step(struct change_list *list)
     clear(&list->notes);
     list->dropped = list->noted_since_report = 0;
     list->has_won = list->has_reported = false;
-}
-
-void change_list_doubt_old_vote(struct change_list *list)
-{
-    bool has_older_term = list->state.term < list->before.term;
-    if (has_older_term) list->before.members &= ~STATE_BIT(VOTED_FOR);
 }
 
 void change_list_end_step(struct change_list *list, bool is_restart, struct step_changes *changes)

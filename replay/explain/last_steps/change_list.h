@@ -9,7 +9,8 @@
  * Leaves the borders of steps to replay/explain/last_steps/step_reader.h.
  * Always (CG1) a change is either a lab's note, or the difference of two reports
  *        (CG2) a reported change gets a line only if no other line can have had a part in it
- *        (CG3) if a step has too many changes, the oldest are dropped and counted. */
+ *        (CG3) if a step has too many changes, the oldest are dropped and counted
+ *        (CG4) a lab is called a follower or a candidate only in its own notes. */
 #ifndef REPLAY_EXPLAIN_LAST_STEPS_CHANGE_LIST_H
 #define REPLAY_EXPLAIN_LAST_STEPS_CHANGE_LIST_H
 
@@ -17,8 +18,9 @@
 
 typedef uint32_t change_kind_set; /* has the bit 1 << kind for each enum step_change_kind */
 
-/* A zeroed one is ready for the peer's first step. Callers only read its members. */
+/* A zeroed one is ready for the peer's first step. Callers only set `is_lab`. */
 struct change_list {
+    bool is_lab; /* Ringside infers the role and the vote in its reports (CG4) */
     struct step_state before, state; /* the last reports before the open step, and so far */
     uint64_t match_index[PEER_MAX + 1];
     change_kind_set covered;    /* noted with values, so that reports would only repeat them */
@@ -40,9 +42,6 @@ void change_list_begin_process(struct change_list *list);
 bool change_list_add_event(struct change_list *list, const struct trace_event *event);
 /* Add one of the quotes from QUOTE_FUNCTION to QUOTE_REPLY, which describe the last note. */
 void change_list_add_place(struct change_list *list, const struct step_quote *quote);
-/* Call this before the end of a lab's restart. A lab's vote is known only from its RPCs, and only
- * for the latest term. So if its term has gone back, the step says nothing about the vote. */
-void change_list_doubt_old_vote(struct change_list *list);
 /* Add those of the open step to `changes`, and begin the next step. A restart resets the role
  * and the volatile indexes, so if `is_restart`, only what must survive it is compared. */
 void change_list_end_step(struct change_list *list, bool is_restart, struct step_changes *changes);

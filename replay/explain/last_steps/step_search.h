@@ -2,11 +2,12 @@
  * after a failure.
  *
  * Ringside cannot know which step of a foreign program is wrong. Guessing that misled in one
- * failure of five. So it works like a watchpoint: each failure has a subject, such as a peer's vote
- * or one log index, and the last steps that have touched this subject are shown. Steps that change
- * nothing count too, because an ignored old vote shows that it was not the cause.
+ * failure of five. So it works like a watchpoint: each rule compares some values, such as a peer's
+ * vote or its entry at one index. The step in which the rule broke is shown, and before it the last
+ * step that has written each of these values.
  *
- * Owns   what touches each subject. The subject is in the failure's row (base/results/failure.h).
+ * Owns   which values belong to each subject. The subject is in the failure's row
+ *        (base/results/failure.h).
  * Leaves the borders of steps to replay/explain/last_steps/step_reader.h, and their layout to
  *        base/words/last_steps.h.
  * Always (LS1) the steps depend only on the recording, so a verdict, `play` and `v` show the
