@@ -128,6 +128,16 @@ void tap_test(struct tap *tap, bool ok, const char *name)
     notation(tap)->test(tap, ok, line);
 }
 
+void tap_todo(struct tap *tap, const char *name, const char *reason)
+{
+    char line[TAP_TEXT_SIZE];
+    snprintf(line, sizeof(line), "%s", name);
+    text_replace_controls(line);
+
+    tap->points++;
+    notation(tap)->todo(tap, line, reason);
+}
+
 void tap_verdict(struct tap *tap, bool ok, const char *text)
 {
     char line[TAP_TEXT_SIZE];

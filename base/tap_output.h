@@ -49,6 +49,8 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Introduce the fields of a test. In TAP, this is its test point, and in text a heading. */
 void tap_test(struct tap *tap, bool ok, const char *name);
+/* The same for a test that has failed as expected. In TAP, it is "not ok" with a TODO. */
+void tap_todo(struct tap *tap, const char *name, const char *reason);
 /* Write "ok   TEXT" or "FAIL TEXT" for such a test. In TAP, this is a comment. */
 void tap_verdict(struct tap *tap, bool ok, const char *text);
 /* Write the verdict "FAIL NAME: CAUSE" for an unexplained test, and otherwise the comment "LABEL:

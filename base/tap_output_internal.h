@@ -23,6 +23,7 @@ struct tap_notation {
     void (*test)(const struct tap *tap, bool is_ok, const char *name);
     void (*verdict)(const struct tap *tap, bool is_ok, const char *text);
     void (*skip)(const struct tap *tap, const char *name, const char *reason);
+    void (*todo)(const struct tap *tap, const char *name, const char *reason);
     void (*comment)(const struct tap *tap, struct comment comment, const char *line);
     void (*progress)(struct tap *tap, const char *text);
     void (*tally)(const struct tap *tap, enum tap_color color, const char *text);

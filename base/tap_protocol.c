@@ -35,6 +35,13 @@ static void put_skip(const struct tap *tap, const char *name, const char *reason
     tap_end_line(tap);
 }
 
+static void put_todo(const struct tap *tap, const char *name, const char *reason)
+{
+    begin_point(tap, false, name);
+    tap_put(tap, " # TODO %s", reason);
+    tap_end_line(tap);
+}
+
 static void put_comment(const struct tap *tap, struct comment comment, const char *line)
 {
     tap_put(tap, "%*s# ", tap->indent, "");
@@ -64,6 +71,7 @@ const struct tap_notation tap_protocol_notation = {
     .test = put_point,
     .verdict = put_verdict,
     .skip = put_skip,
+    .todo = put_todo,
     .comment = put_comment,
     .progress = put_progress,
     .tally = omit_tally,

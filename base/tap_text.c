@@ -102,6 +102,12 @@ static void put_test(const struct tap *tap, bool is_ok, const char *name)
     put_comment(tap, (struct comment){ .kind = COMMENT_HEADING }, name);
 }
 
+static void put_todo(const struct tap *tap, const char *name, const char *reason)
+{
+    UNUSED(reason); /* the verdict has it */
+    put_test(tap, false, name);
+}
+
 static void put_progress(struct tap *tap, const char *text)
 {
     UNUSED(tap);
@@ -123,6 +129,7 @@ const struct tap_notation tap_text_notation = {
     .test = put_test,
     .verdict = put_point,
     .skip = put_skip,
+    .todo = put_todo,
     .comment = put_comment,
     .progress = put_progress,
     .tally = put_tally,

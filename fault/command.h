@@ -367,6 +367,7 @@ struct command_effect {
      * is in both, and `is_any_end` says that it suffices for a link to have one end there. */
     peer_set senders, receivers;
     bool is_any_end;
+    bool isolates; /* a peer is isolated now, and was not before; its links may have been cut */
     peer_set changed_links[PEER_MAX + 1]; /* their receivers, by the sender or LINK_CLIENTS */
     struct rng choice_rng;                /* the generator just before it chose those peers */
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */

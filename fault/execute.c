@@ -431,6 +431,7 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
         memcpy(before.rule[from], target->links->rule[from],
                (view.slots + 1) * sizeof(struct link_rule));
 
+    before.isolated = target->links->isolated;
     if (change_links(target, command, &view, &resolved, effect) != ERR_OK) return ERR_INPUT;
 
     effect->is_any_end = resolved.groups == 1;
@@ -447,6 +448,7 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
             if (memcmp(rule, &before.rule[from][to], sizeof(*rule)) != 0)
                 effect->changed_links[from] |= peer_bit(to);
         }
+    effect->isolates = (target->links->isolated & ~before.isolated) != 0;
     link_table_events(&before, target->links, view.slots, target->driver->trace, target->state);
     trace_links(target, command, &resolved, effect->chosen);
     target->driver->publish_links(target->state); /* last, so that effects follow their cause */

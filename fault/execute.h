@@ -37,8 +37,9 @@ struct waiting_message {
     uint32_t from, to;
     uint8_t rpc_kind; /* this and `type` are as in struct message_label */
     char type[MESSAGE_TYPE_SIZE];
-    bool is_held;      /* it waits for a command, and not for a time */
-    bool is_kept;      /* it also outlasts `hold off` */
+    char summary[MESSAGE_SUMMARY_MAX + 1]; /* of a node's message, or "" */
+    bool is_held;                          /* it waits for a command, and not for a time */
+    bool is_kept;                          /* it also outlasts `hold off` */
     bool keeps_order;  /* its link does, because the nodes declare `ordered_links` */
     bool is_overtaken; /* such a link has let a later message pass */
 };
@@ -48,6 +49,7 @@ struct message_list { /* a zeroed list is empty */
     peer_set hiding; /* the receivers with more messages than the driver can see */
 };
 void message_list_add(struct message_list *list, const struct waiting_message *message);
+void message_list_sort(struct message_list *list); /* oldest first */
 
 /* Functions that return bool return false if nothing changed. Functions that return err_t leave a
  * message in err_context() if they fail. */

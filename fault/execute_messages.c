@@ -73,12 +73,17 @@ void message_list_add(struct message_list *list, const struct waiting_message *m
     list->at[list->count++] = *message;
 }
 
+void message_list_sort(struct message_list *list)
+{
+    if (list->count > 0) qsort(list->at, list->count, sizeof(*list->at), compare_ages);
+}
+
 /* Return the messages, oldest first. The caller frees `at`. */
 static struct message_list list_messages(const struct execute_target *target)
 {
     struct message_list list = { 0 };
     target->driver->list_messages(target->state, &list);
-    if (list.count > 0) qsort(list.at, list.count, sizeof(*list.at), compare_ages);
+    message_list_sort(&list);
     return list;
 }
 

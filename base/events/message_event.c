@@ -11,7 +11,8 @@ enum {
     NODE_BIT = 10,
     REPLY_BIT = 11,
     PRE_VOTE_BIT = 12,
-    COUNT_SHIFT = 16
+    SUMMARY_BIT = 13,
+    COUNT_SHIFT = 16 /* MESSAGE_NODE has its `known_kind` here */
 };
 
 bool trace_is_message(uint32_t trace_kind)
@@ -61,6 +62,8 @@ void message_event_encode(const struct message_event *message_event, struct trac
 {
     CHECK(trace_is_message(message_event->event));
     bool is_sender = sender_writes(message_event->event);
+    uint32_t count =
+        message_event->kind == MESSAGE_NODE ? message_event->known_kind : message_event->count;
     *event = (struct trace_event){
         .time_ns = message_event->time_ns,
         .kind = (uint16_t)message_event->event,
@@ -71,7 +74,7 @@ void message_event_encode(const struct message_event *message_event, struct trac
                  (uint32_t)message_event->is_from_node << NODE_BIT |
                  (uint32_t)message_event->is_reply << REPLY_BIT |
                  (uint32_t)message_event->asks_pre_vote << PRE_VOTE_BIT |
-                 (uint32_t)message_event->count << COUNT_SHIFT,
+                 (uint32_t)message_event->has_summary << SUMMARY_BIT | count << COUNT_SHIFT,
         .term = message_event->term,
         .message_sequence = message_event->sequence,
         .message_prev_index = message_event->prev_index,
@@ -109,6 +112,9 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
     if (kind == MESSAGE_NODE) {
         message_event->is_reply = (event->extra >> REPLY_BIT) & 1;
         message_event->asks_pre_vote = (event->extra >> PRE_VOTE_BIT) & 1;
+        message_event->has_summary = (event->extra >> SUMMARY_BIT) & 1;
+        message_event->known_kind = (uint8_t)message_event->count;
+        message_event->count = 0;
         memcpy(message_event->type, event->message_type, sizeof(event->message_type));
     } else {
         message_event->prev_index = event->message_prev_index;
@@ -122,12 +128,20 @@ bool message_is_old(const struct message_event *message_event)
     return message_event->is_copy && message_event->event != TRACE_HELD;
 }
 
+uint8_t message_event_rpc_kind(const struct message_event *message_event)
+{
+    if (message_event->kind != MESSAGE_NODE)
+        return rpc_kind_of(message_event->kind, message_event->granted);
+    return MIN_OF((uint8_t)(message_event->known_kind - 1), (uint8_t)RPC_UNRECOGNIZED);
+}
+
 bool message_is_same_kind(const struct message_event *a, const struct message_event *b)
 {
     if (a->kind != b->kind) return false;
     if (a->kind != MESSAGE_NODE) return a->granted == b->granted;
 
-    return a->is_reply == b->is_reply && memcmp(a->type, b->type, TRACE_TYPE_MAX) == 0;
+    if (a->is_reply != b->is_reply || a->known_kind != b->known_kind) return false;
+    return (a->has_summary && b->has_summary) || memcmp(a->type, b->type, TRACE_TYPE_MAX) == 0;
 }
 
 uint64_t message_event_last_index(const struct message_event *append)

@@ -9,6 +9,7 @@
 #ifndef BASE_EVENTS_MESSAGE_EVENT_H
 #define BASE_EVENTS_MESSAGE_EVENT_H
 
+#include "base/events/rpc_kind.h"
 #include "base/events/trace_event.h"
 #include "base/raft/raft_types.h"
 
@@ -21,9 +22,11 @@ struct message_event {
     uint8_t from, to; /* IDs of the sender and the receiver */
     uint8_t kind;     /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_NODE */
     bool granted;     /* a reply says that the vote was granted, or that the request succeeded */
-    /* Only MESSAGE_NODE has these three, because its kind says none of this. */
+    /* Only MESSAGE_NODE has these five, because its kind says none of this. */
     bool asks_pre_vote;
     bool is_reply;                 /* it has `in_reply_to` */
+    uint8_t known_kind;            /* 1 + its RPC_KIND, or 0; see message_event_rpc_kind() */
+    bool has_summary;              /* `type` holds the node's summary instead */
     char type[TRACE_TYPE_MAX + 1]; /* the beginning of the node's own `type`; untrusted */
     bool is_copy; /* HELD: the copy of a duplicated message. Otherwise, see message_is_old(). */
     /* A user's node has sent the message. Its append replies have no indexes. */
@@ -53,6 +56,8 @@ uint64_t message_event_last_index(const struct message_event *append);
 /* Return true if the event is the arrival or the loss of a copy that `dup PERCENT old` has made of
  * an earlier message. Such a copy has no SENT or HELD event, and its sender may be dead. */
 bool message_is_old(const struct message_event *message_event);
+/* Return the kind as plans name it, or RPC_UNRECOGNIZED. */
+uint8_t message_event_rpc_kind(const struct message_event *message_event);
 /* Return true if two messages have the same kind, type and result. */
 bool message_is_same_kind(const struct message_event *a, const struct message_event *b);
 /* Return true if the message is an RPC request. `is_reply` matters only for MESSAGE_NODE. */

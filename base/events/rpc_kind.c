@@ -1,6 +1,7 @@
 /* base/events/rpc_kind.c - names the kinds of messages. */
 #include "base/events/rpc_kind.h"
 
+#include <ctype.h>
 #include <string.h>
 
 const char *const rpc_words[RPC_COUNT] = { RPC_LIST(NUMBERED_VALUE) };
@@ -95,4 +96,39 @@ void message_kinds_print(struct out *out, const struct message_kinds *kinds)
             left &= ~named;
         }
     }
+}
+
+void rpc_kind_print(struct out *out, uint8_t rpc_kind)
+{
+    static const char *const parts[PART_COUNT] = { "", "-granted", "-refused", "-reply" };
+    CHECK(rpc_kind < RPC_UNRECOGNIZED);
+    out_add(out, "%s%s", rpc_words[rpc_kind / PART_COUNT], parts[rpc_kind % PART_COUNT]);
+}
+
+/* Return true if the type begins with the word in another spelling, such as `request_vote`. */
+static bool respells(const char *type, const char *word)
+{
+    for (; *type != '\0' && *word != '\0'; type++) {
+        if (!isalpha((unsigned char)*type)) continue;
+        if (tolower((unsigned char)*type) != tolower((unsigned char)*word++)) return false;
+    }
+    return *word == '\0';
+}
+
+void message_label_print(struct out *out, struct message_label label, const char *summary)
+{
+    if (label.rpc_kind >= RPC_UNRECOGNIZED) {
+        out_characters(out, label.type, MESSAGE_TYPE_SIZE - 1);
+        return;
+    }
+
+    rpc_kind_print(out, label.rpc_kind);
+    bool needs_type =
+        summary[0] == '\0' && !respells(label.type, rpc_words[label.rpc_kind / PART_COUNT]);
+    const char *remark = needs_type ? label.type : summary;
+    if (remark[0] == '\0') return;
+
+    out_add(out, " (");
+    out_characters(out, remark, strlen(remark));
+    out_add(out, ")");
 }

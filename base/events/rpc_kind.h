@@ -43,6 +43,9 @@ typedef uint32_t rpc_set; /* one bit for each kind, except RPC_UNRECOGNIZED */
 /* The size of a node's `type`, with its null byte. Longer types are cut wherever they appear. */
 enum { MESSAGE_TYPE_SIZE = 28 };
 
+/* The bytes that an event has for the start of a node's `ringside_summary`. */
+enum { MESSAGE_SUMMARY_MAX = 16 };
+
 /* What a message is. */
 struct message_label {
     uint8_t rpc_kind;
@@ -71,5 +74,10 @@ bool message_kinds_match(const struct message_kinds *kinds, struct message_label
 bool kinds_list_matches(const struct kinds_list *list, struct message_label label);
 /* Append the names, joined by "+", as in "RequestVote+AppendEntries-refused". */
 void message_kinds_print(struct out *out, const struct message_kinds *kinds);
+/* Append the name of one recognized kind, such as "AppendEntries-refused". */
+void rpc_kind_print(struct out *out, uint8_t rpc_kind);
+/* Append a name by which a plan can select the message. A recognized kind is followed by `summary`
+ * in parentheses, or else by a type that says more than the kind. Both texts may be untrusted. */
+void message_label_print(struct out *out, struct message_label label, const char *summary);
 
 #endif

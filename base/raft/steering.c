@@ -86,6 +86,7 @@ void steering_merge(struct steering *sum, const struct steering *node)
     sum->has_noop |= is_set(&node->has_noop);
     sum->takes_campaign |= is_set(&node->takes_campaign);
     sum->takes_heartbeats |= is_set(&node->takes_heartbeats);
+    sum->confirmed |= node->confirmed;
     sum->states_kinds |= is_set(&node->states_kinds);
 }
 

@@ -18,6 +18,7 @@ struct steering {
     bool has_noop;                                           /* a new leader appends an entry */
     bool takes_campaign, takes_heartbeats;                   /* it declares these requests */
     bool states_kinds; /* a message without a kind is none of the known RPCs */
+    uint8_t confirmed; /* the SETTING_BITs of `pre_vote` and `reads`, if `settings` has them */
 };
 
 /* Return true if the settings go beyond the defaults, which leave a node its own. */

@@ -61,6 +61,9 @@ enum caveat_trait {
     X(HIDDEN_KIND, "hidden-kind", INCONCLUSIVE, EXCUSES_FAILURE,                                   \
       "a fault names a kind of message that the nodes' messages do not show",                      \
       "state each message's kind (docs/node-protocol.md), or name one of the nodes' types")        \
+    X(FALSE_SETTING, "false-setting", INCONCLUSIVE, EXCUSES_FAILURE,                               \
+      "a node's messages contradict a setting that it has confirmed",                              \
+      "let `init_ok` return the settings that the node really uses")                               \
     X(INHERITED_FILE, "inherited-file", INCONCLUSIVE, EXCUSES_FAILURE,                             \
       "a run failed or differed after a node had read a file that another run wrote",              \
       "remove that file, and keep such data in `dir` (docs/node-disks.md)")                        \
@@ -106,13 +109,16 @@ enum caveat_trait {
       "a line names a peer twice, or has a number that looks like a count", NULL)                  \
     X(NO_EFFECT, "no-effect", FAILURE, NEEDS_EVERY_RUN | BLAMES_AUTHOR | ONLY_IN_JSON,             \
       "a fault, an `await` or a request of the plan had no effect in any seed",                    \
-      "to allow a miss, add `faults optional` to the `cluster` line")                              \
+      "to allow a miss, begin the line with `optional`")                                           \
     X(MANY_IDLE_LINES, "many-idle-lines", FAILURE, BLAMES_AUTHOR | ONLY_IN_JSON,                   \
       "so many lines had no effect in one run that Ringside cannot follow them all",               \
       "to allow a miss, add `faults optional` to the `cluster` line")                              \
     X(SILENT_POINT, "silent-point", FAILURE, NEEDS_EVERY_RUN | ONLY_IN_JSON,                       \
       "a point that `--buggify` names did not fire in any seed",                                   \
       "check its spelling, or try more --seeds")                                                   \
+    X(MISSING_FAILURE, "missing-failure", FAILURE, NEEDS_EVERY_RUN | ONLY_IN_JSON,                 \
+      "a plan's known failure did not occur in any seed",                                          \
+      "if the bug is gone, delete that line, or else try more --seeds")                            \
     X(NEVER_WORKED, "never-worked", FAILURE, ONLY_IN_JSON,                                         \
       "a kind of operation or request never worked",                                               \
       "if the plan intends that, add `expect any result` to its line")                             \
@@ -168,6 +174,7 @@ enum caveat_trait {
       "a merged shard is from an older Ringside, and does not say which code it has tested", NULL) \
     /* what the user, the tester or the program has chosen */                                      \
     X(IGNORED, "ignored", NOTE, ONLY_IN_JSON, "`--ignore` names a failure that occurred", NULL)    \
+    X(KNOWN_FAILURE, "known-failure", NOTE, ONLY_IN_JSON, "a run failed as its plan says", NULL)   \
     X(SKIPPED, "skipped", WARNING, ONLY_IN_JSON,                                                   \
       "a test needs something that the program lacks, or has skipped itself", NULL)                \
     X(PROGRAM_WARNING, "program", WARNING, NEEDS_LOGS,                                             \

@@ -1,10 +1,16 @@
 /* base/words/message_text.c - describes each kind of message. */
 #include "base/words/message_text.h"
 
-/* Describe a message between nodes: "append_entries, term 3". */
+#include <string.h>
+
+/* Describe a message between nodes: "AppendEntries-refused (MsgAppResp), term 3". */
 static void out_node_message(struct out *out, const struct message_event *message_event)
 {
-    out_characters(out, message_event->type, TRACE_TYPE_MAX);
+    char text[TRACE_TYPE_MAX + 1] = "";
+    memcpy(text, message_event->type, TRACE_TYPE_MAX);
+
+    struct message_label label = { message_event_rpc_kind(message_event), text };
+    message_label_print(out, label, message_event->has_summary ? text : "");
     if (message_event->term > 0) out_add(out, ", term %llu", U(message_event->term));
 }
 

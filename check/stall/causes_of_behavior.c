@@ -400,6 +400,35 @@ static struct finding latest_refusal(const struct cluster_facts *facts, uint32_t
     return FINDING(NONE, voter);
 }
 
+/* Return what a node's messages show of its answer to the latest request, or FINDING_NONE. */
+static struct finding visible_refusal(const struct diagnosis *diagnosis, uint32_t voter,
+                                      uint32_t candidate)
+{
+    constexpr uint64_t ANSWER_NS = 50 * NS_PER_MS;
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct peer_evidence *peers = facts->evidence->peer;
+    bool has_asked = peers[candidate].last_sent.from != PEER_NONE &&
+                     role_is_campaigning(facts->peer[candidate].role) &&
+                     peer_in(diagnosis->working, candidate);
+    bool could_answer = voter != candidate && peer_in(diagnosis->configuration.voters, voter) &&
+                        facts_fault(facts, candidate, voter).kind == FINDING_NONE;
+    if (!has_asked || !could_answer) return FINDING(NONE, voter);
+
+    uint64_t asked_ns = peers[candidate].campaign_ns;
+    bool had_time = facts->now_ns > asked_ns + facts_reply_ns(facts, candidate, voter) + ANSWER_NS;
+    bool is_silent =
+        peers[voter].last_sent.time_ns < asked_ns || peers[voter].last_sent.from == PEER_NONE;
+    if (is_silent && had_time) return FINDING(HAD_NOT_ANSWERED, voter, .other = candidate);
+
+    struct refusal refusal = evidence_refusal(facts->evidence, voter, candidate);
+    if (refusal.answer_ns < asked_ns) return FINDING(NONE, voter);
+    if (refusal.answer == RPC_KIND(RPC_PRE_VOTE, PART_REFUSED))
+        return FINDING(HAD_REFUSED_PRE_VOTE, voter, .other = candidate);
+    if (refusal.answer == RPC_KIND(RPC_REQUEST_VOTE, PART_REFUSED))
+        return FINDING(HAD_REFUSED_VOTE, voter, .other = candidate);
+    return FINDING(NONE, voter);
+}
+
 /* The latest election or pre-vote is lost. Name the peers that have refused, and their reasons. */
 void cause_lost_election(struct diagnosis *diagnosis)
 {
@@ -427,6 +456,10 @@ void cause_lost_election(struct diagnosis *diagnosis)
     if (facts_has_timers(facts) && configuration_has_quorum(&diagnosis->configuration, willing))
         return;
 
-    for (uint32_t id = 1; id <= facts->slots; id++)
-        diagnosis_add(diagnosis, latest_refusal(facts, id, last));
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        struct finding refusal = latest_refusal(facts, id, last);
+        if (refusal.kind == FINDING_NONE && !facts_has_timers(facts))
+            refusal = visible_refusal(diagnosis, id, last);
+        diagnosis_add(diagnosis, refusal);
+    }
 }

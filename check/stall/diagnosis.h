@@ -45,6 +45,10 @@ void diagnosis_prepend_detail(struct diagnosis_text *text, const char *line);
 struct violation;
 void diagnosis_keep(const struct diagnosis_text *text, struct violation *violation);
 
+/* Append a line with the state and the commit index of each group of like peers. */
+void diagnosis_list_peers(struct out *out, const struct cluster_facts *facts,
+                          bool has_last_messages);
+
 /* Append the sentence and the details as one line. `symptom` says what the caller has seen, and may
  * be NULL. */
 void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom);

@@ -9,18 +9,19 @@
 
 /* What the caller has waited for, besides a leader that can commit. */
 struct question {
-    peer_set peers;         /* these peers must keep up with the leader */
-    bool needs_all;         /* so must all running members */
-    bool promotes;          /* learners are to become voters: `peers`, or else any */
-    bool knows_outcome;     /* it has asked for a change, and reports the outcome itself */
-    bool skips_unreachable; /* `needs_all` excludes those that the leader cannot reach */
-    bool keeps_leader;      /* it has expected that the leader stays the same */
-    bool needs_no_commit;   /* it has asked only about roles and terms */
-    bool is_read;           /* the operation that it has waited for is a get */
-    bool needs_load;        /* it has waited for entries that a load should bring */
-    uint64_t since_ns;      /* the cluster time at which that period or the command began */
-    uint32_t leader;        /* the peer that should lead, or 0 */
-    uint32_t lone_receiver; /* the silent peer that got a write which was sent only once, or 0 */
+    peer_set peers;          /* these peers must keep up with the leader */
+    bool needs_all;          /* so must all running members */
+    bool promotes;           /* learners are to become voters: `peers`, or else any */
+    bool knows_outcome;      /* it has asked for a change, and reports the outcome itself */
+    bool skips_unreachable;  /* `needs_all` excludes those that the leader cannot reach */
+    bool keeps_leader;       /* it has expected that the leader stays the same */
+    bool needs_no_commit;    /* it has asked only about roles and terms */
+    bool is_read;            /* the operation that it has waited for is a get */
+    bool needs_load;         /* it has waited for entries that a load should bring */
+    uint64_t since_ns;       /* the cluster time at which that period or the command began */
+    uint32_t leader;         /* the peer that should lead, or 0 */
+    uint32_t lone_receiver;  /* the silent peer that got a write which was sent only once, or 0 */
+    bool lists_peers_itself; /* it shows the state of each peer, so the details need not */
     bool has_failed; /* it has really waited in vain, and does not only ask what would happen */
     struct time_limit wait; /* how long it has waited */
 };

@@ -107,13 +107,12 @@ static void add_last_message(struct out *out, const struct cluster_facts *facts,
     }
 
     out_add(out, ", last sent ");
-    if (message->kind == MESSAGE_NODE) {
+    if (message_event_rpc_kind(message) == RPC_UNRECOGNIZED) {
         out_add(out, "`");
         out_characters(out, message->type, TRACE_TYPE_MAX);
         out_add(out, strlen(message->type) == TRACE_TYPE_MAX ? "...`" : "`");
     } else {
-        rpc_set kind = (rpc_set)1 << rpc_kind_of(message->kind, message->granted);
-        message_kinds_print(out, &(struct message_kinds){ .rpcs = kind });
+        rpc_kind_print(out, message_event_rpc_kind(message));
     }
 
     uint64_t ms = message->time_ns / NS_PER_MS;
@@ -167,10 +166,55 @@ static void add_state(struct out *out, const struct cluster_facts *facts, uint32
     bool has_log = coverage_has(coverage, STATE_BIT(LOG));
     if (has_log) out_add(out, ", last entry %llu", U(peer->last_index));
     if (has_log && peer->last_term != 0) out_add(out, " of term %llu", U(peer->last_term));
-    if (!coverage_has(coverage, STATE_BIT(VOTERS))) return;
+}
+
+static void add_members(struct out *out, const struct cluster_facts *facts, uint32_t id)
+{
+    if (!coverage_has(facts->coverage, STATE_BIT(VOTERS))) return;
 
     out_add(out, ", ");
-    configuration_print(out, &peer->configuration);
+    configuration_print(out, &facts->peer[id].configuration);
+}
+
+/* Append what follows the peer's name in a list of all. The usual members go without saying. */
+static void add_listed_state(struct out *out, const struct cluster_facts *facts, uint32_t id,
+                             bool has_last_message)
+{
+    const struct peer_facts *peer = &facts->peer[id];
+    if (peer->is_dead || peer->is_paused || peer->is_starting) {
+        out_add(out, ": %s", peer->is_dead ? "dead" : peer->is_paused ? "paused" : "starting");
+        return;
+    }
+
+    add_state(out, facts, id);
+    if (coverage_has(facts->coverage, STATE_BIT(COMMIT)))
+        out_add(out, ", commit %llu", U(peer->commit_index));
+
+    struct configuration usual = configuration_initial(facts->slots);
+    if (!configuration_has_same_sets(&peer->configuration, &usual)) add_members(out, facts, id);
+    if (has_last_message) add_last_message(out, facts, id);
+}
+
+void diagnosis_list_peers(struct out *out, const struct cluster_facts *facts,
+                          bool has_last_messages)
+{
+    char states[PEER_MAX + 1][DIAGNOSIS_LINE_SIZE];
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        add_listed_state(&(struct out){ states[id], sizeof(states[id]), 0 }, facts, id,
+                         has_last_messages);
+
+    peer_set listed = 0;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (peer_in(listed, id)) continue;
+
+        peer_set group = 0;
+        for (uint32_t other = id; other <= facts->slots; other++)
+            if (strcmp(states[id], states[other]) == 0) group |= peer_bit(other);
+        listed |= group;
+
+        finding_add_subject(out, group);
+        out_add(out, "%s\n", states[id]);
+    }
 }
 
 /* Describe peer `id` and those among `peers` that are in the same state. Return them. */
@@ -190,6 +234,7 @@ static peer_set add_peers(struct diagnosis_text *text, const struct diagnosis *d
     struct out line = next_detail(text);
     finding_add_subject(&line, group.peers);
     add_state(&line, facts, id);
+    add_members(&line, facts, id);
     add_last_message(&line, facts, id);
     return group.peers;
 }
@@ -208,7 +253,8 @@ static uint32_t first_peer(const struct diagnosis *diagnosis)
 /* Return the peers whose state is worth a line, because no finding says that they are stopped. */
 static peer_set peers_to_describe(const struct diagnosis *diagnosis)
 {
-    peer_set peers = peers_up_to(diagnosis->facts.slots);
+    peer_set peers =
+        diagnosis->question.lists_peers_itself ? 0 : peers_up_to(diagnosis->facts.slots);
     for (uint32_t i = 0; i < diagnosis->count; i++)
         if (finding_stops_peer(diagnosis->findings[i].kind)) peers &= ~diagnosis->findings[i].peers;
     return peers;
@@ -285,6 +331,13 @@ static void add_lack_of_retries(struct diagnosis_text *text, const struct diagno
     }
 }
 
+/* Return true if the caller's own list of the peers says the same. */
+static bool is_in_list(const struct diagnosis *diagnosis, const struct finding *finding)
+{
+    bool is_state = finding->kind == FINDING_DEAD || finding->kind == FINDING_PAUSED;
+    return is_state && diagnosis->question.lists_peers_itself;
+}
+
 /* `told` is the number of findings that the sentence tells in full. */
 static void add_details(struct diagnosis_text *text, const struct diagnosis *diagnosis,
                         uint32_t told)
@@ -302,7 +355,8 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
     if (has_tally) add_finding(text, &findings[0]);
 
     for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
-        if (!is_assumed_tally(diagnosis, &findings[i])) add_finding(text, &findings[i]);
+        if (!is_assumed_tally(diagnosis, &findings[i]) && !is_in_list(diagnosis, &findings[i]))
+            add_finding(text, &findings[i]);
     add_last_error(text, diagnosis);
     add_lack_of_retries(text, diagnosis);
 

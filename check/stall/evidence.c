@@ -43,9 +43,13 @@ struct evidence *evidence_since(const struct evidence *evidence, uint64_t start_
         if (reign->ended_ns != 0 && reign->ended_ns < start_ns)
             *reign = (struct reign){ .begun_ns = reign->begun_ns };
 
-    for (size_t i = 0; i < count_pairs(copy->slots); i++)
-        if (copy->refusals[i].times.last_ns < start_ns)
-            copy->refusals[i] = (struct refusal){ .reason = FINDING_NONE };
+    for (size_t i = 0; i < count_pairs(copy->slots); i++) {
+        struct refusal *refusal = &copy->refusals[i];
+        if (refusal->times.last_ns >= start_ns) continue;
+
+        *refusal = (struct refusal){ FINDING_NONE, .answer_ns = refusal->answer_ns,
+                                     .answer = refusal->answer };
+    }
 
     for (uint32_t id = 1; id <= copy->slots; id++)
         if (copy->peer[id].depositions.last_ns < start_ns) copy->peer[id].depositions.count = 0;
@@ -70,8 +74,9 @@ static void add_vote(struct evidence *evidence, const struct trace_event *vote,
 {
     struct refusal last = evidence_refusal(evidence, vote->self, vote->other);
     uint32_t count = last.reason == reason ? last.times.count + 1 : 1;
-    evidence->refusals[pair_of(evidence, vote->self, vote->other)] =
-        (struct refusal){ reason, { count, vote->time_ns }, vote->term };
+    evidence->refusals[pair_of(evidence, vote->self, vote->other)] = (struct refusal){
+        reason, { count, vote->time_ns }, vote->term, last.answer_ns, last.answer
+    };
 }
 
 static enum finding_kind pre_vote_reason(uint32_t decision)
@@ -138,6 +143,14 @@ void evidence_add_message(struct evidence *evidence, const struct message_event 
     exchanges_add(evidence->exchanges, message);
     if (!message->is_from_node) return;
     sender->last_sent = *message;
+
+    uint8_t kind = message_event_rpc_kind(message);
+    if ((RPC_REPLIES(RPC_REQUEST_VOTE) | RPC_REPLIES(RPC_PRE_VOTE)) >> kind & 1) {
+        struct refusal *refusal =
+            &evidence->refusals[pair_of(evidence, message->from, message->to)];
+        refusal->answer_ns = message->time_ns;
+        refusal->answer = kind;
+    }
 
     bool is_first_late = evidence->unreported.from == PEER_NONE && message->term > sender->term;
     if (is_first_late && relies_on_its_term(evidence, message)) evidence->unreported = *message;

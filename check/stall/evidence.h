@@ -16,6 +16,10 @@ struct refusal { /* of votes or pre-votes, for the same reason, since the last c
     enum finding_kind reason;
     struct repetition times;
     uint64_t term; /* the voter's, at the last time */
+
+    /* A node gives no reasons, but its last answer to a request for a vote or pre-vote shows. */
+    uint64_t answer_ns;
+    uint8_t answer; /* an RPC_KIND */
 };
 enum { REIGNS_MAX = 16 };
 struct reign { /* the time from one election to the next */

@@ -111,6 +111,9 @@
     X(ONLY_COMMITTED, "stuck", 0)                                                                  \
     X(HAD_VOTED, "had-voted", 0)                                                                   \
     X(HAD_LATER_TERM, "had-later-term", 0)                                                         \
+    X(HAD_REFUSED_VOTE, "had-refused-vote", 0)                                                     \
+    X(HAD_REFUSED_PRE_VOTE, "had-refused-pre-vote", 0)                                             \
+    X(HAD_NOT_ANSWERED, "had-not-answered", 0)                                                     \
     X(HAD_LEADER, "had-leader", 0)                                                                 \
     X(HAD_SLOW_DISK, "had-slow-disk", 0)                                                           \
     X(NO_MEMBER, "no-member", 0)                                                                   \

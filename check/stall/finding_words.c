@@ -356,6 +356,11 @@ static const struct finding_words words[FINDING_NONE] = {
     [FINDING_HAD_LEADER] = {
         .predicate = "refused peer {other}, because [one?it|they] had just heard from a leader",
     },
+    [FINDING_HAD_REFUSED_VOTE] = { .predicate = "refused peer {other} a vote" },
+    [FINDING_HAD_REFUSED_PRE_VOTE] = { .predicate = "refused peer {other} a pre-vote" },
+    [FINDING_HAD_NOT_ANSWERED] = {
+        .predicate = "[one?has|have] sent nothing since peer {other} stood for election",
+    },
     [FINDING_HAD_SLOW_DISK] = {
         .predicate = "had [one?a slow disk while it|slow disks while they] led",
         .details = " ({duration} per write)",

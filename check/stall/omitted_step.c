@@ -193,7 +193,7 @@ static struct refusal last_votes(const struct pair *pair)
     if (replies->last.kind == MESSAGE_VOTE_REPLY && replies->last.is_from_node)
         votes = (struct refusal){ replies->last.granted ? FINDING_NONE : FINDING_REFUSES,
                                   { replies->count, replies->last.time_ns },
-                                  replies->last.term };
+                                  .term = replies->last.term };
 
     /* many voters fill in their reply before they adopt the candidate's term */
     const struct message_event *request = &pair->exchange->requests.last;

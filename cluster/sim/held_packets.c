@@ -35,7 +35,8 @@ void held_packets_list(const struct world *world, struct message_list *list)
         const struct encoded_packet *packet = packet_at(network, i);
         if (packet->number == 0) continue;
 
-        struct message_label label = frame_label(frame_of(packet));
+        const struct frame *frame = frame_of(packet);
+        struct message_label label = frame_label(frame);
         struct waiting_message message = {
             .number = packet->number,
             .sent_ns = frame_of(packet)->sent_ns,
@@ -48,6 +49,8 @@ void held_packets_list(const struct world *world, struct message_list *list)
             .is_overtaken = is_held(packet) && is_overtaken(network, packet),
         };
         snprintf(message.type, sizeof(message.type), "%.*s", MESSAGE_TYPE_SIZE - 1, label.type);
+        if (frame->kind == MESSAGE_NODE && frame->node.kind == MESSAGE_NODE)
+            memcpy(message.summary, frame->node.summary, MESSAGE_SUMMARY_MAX);
         message_list_add(list, &message);
     }
 }

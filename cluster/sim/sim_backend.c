@@ -726,6 +726,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .is_volatile = is_volatile,
                                          .observe = observe,
                                          .hold_rules = hold_rules,
+                                         .list_messages = list_messages,
                                          .is_settled = is_settled,
                                          .awaits_message = awaits_message,
                                          .check_history = check_history,

@@ -15,6 +15,7 @@
 #include "ctl/runner/result_print.h"
 #include "fault/interpreter/interpreter.h"
 #include "fault/load_mix.h"
+#include "fault/result/known_failure.h"
 #include "host/disk/node_disk.h"
 #include "host/server/server.h"
 #include "host/shared/node_warnings.h"
@@ -363,6 +364,7 @@ int run_plan_exit_code(const struct run_config *config, const struct run_result 
 static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
     const struct run_result *result = &run->result;
+    if (caveat_list_find(&result->caveats, CAVEAT_KNOWN_FAILURE) != NULL) return false;
     if (config->keeps == KEEPS_EVIDENCE) return run_result_has_failed(result);
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
@@ -449,6 +451,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     bool has_failed = run->result.end != PLAN_DONE;
     node_warnings_read(supervisor->cluster->node_files.warnings, has_failed, &run->result.caveats);
     node_warnings_read_counted(supervisor->cluster->node_files.warnings, &run->result.caveats);
+    known_failure_judge(plan, &run->result); /* such a failure needs no files */
 
     err = interruption.has_verdict
               ? keep_files(config, live, plan->seed, run)

@@ -9,6 +9,7 @@
 #include "ctl/modes/twice.h"
 #include "ctl/options/usage.h"
 #include "ctl/runner/races.h"
+#include "fault/result/known_failure.h"
 
 static struct runner_config config_of(const struct suite *suite)
 {
@@ -28,13 +29,14 @@ static bool can_rewrite_files(const struct shared_options *options)
     return true;
 }
 
-static bool will_pass(const struct suite *suite, const struct plan *plan)
+/* Return true if a later run will repeat this plan's failure, and write its files. */
+static bool will_be_recorded(const struct suite *suite, const struct plan *plan)
 {
     struct run_result result;
     struct runner_config config = config_of(suite);
     config.stopped = interrupt_has_arrived;
     runner_run(&config, plan, NULL, &result);
-    return result.end == PLAN_DONE;
+    return known_failure_is_new(plan, &result);
 }
 
 /* Return an error if the run says nothing about Raft. --ignore cannot hide a failed start. */
@@ -78,7 +80,7 @@ static err_t confirm_plan(const struct suite *suite, const struct plan *plan,
 }
 
 /* Without --seeds, the first run writes the named files, and a failure replaces them. A pipe cannot
- * take a run back, so it gets this one only if it passes. */
+ * take a run back, so it gets this one only if no other follows. */
 static err_t try_once(const struct suite *suite, const struct job *job, struct tap *steps,
                       struct job_outcome *outcome)
 {
@@ -91,7 +93,7 @@ static err_t try_once(const struct suite *suite, const struct job *job, struct t
         return err;
 
     if (files.log != NULL) event_log_mark(files.log);
-    if (!can_rewrite_files(&files) && !will_pass(suite, test->plan))
+    if (!can_rewrite_files(&files) && will_be_recorded(suite, test->plan))
         files = shared_options_without_files(&files);
     if (virtual_nodes_must_repeat(suite->nodes)) return ERR_OK;
 

@@ -43,6 +43,8 @@ static struct junit_case junit_case_of(const struct summary *summary, const stru
         [TEST_IDLE] = JUNIT_FAILED,
     };
     struct junit_case result = { .status = statuses[summary_verdict(summary, test)] };
+    if (summary_known_failure(summary, test) != NULL)
+        result.status = JUNIT_SKIPPED; /* as pytest's */
     summary_add_reason(&(struct out){ result.message, sizeof(result.message), 0 }, summary, test);
     return result;
 }
@@ -222,7 +224,7 @@ char *junit_document(const char *name, const struct summary *summary, const char
     bool has_any_run = summary->shards > 1; /* another shard may have one */
     for (size_t i = 0; i < summary->test_count; i++) {
         cases[i] = junit_case_of(summary, summary_test(summary, i));
-        has_any_run |= cases[i].status != JUNIT_SKIPPED;
+        has_any_run |= summary_verdict(summary, summary_test(summary, i)) != TEST_NOT_RUN;
     }
     /* CI systems show a suite of skipped tests as green (TV1) */
     for (size_t i = 0; i < summary->test_count && !has_any_run; i++) cases[i].status = JUNIT_FAILED;

@@ -3,6 +3,7 @@
 
 #include "ctl/options/file_kind.h"
 #include "fault/node_restrictions.h"
+#include "fault/result/run_result.h"
 #include "node/bugs/bug.h"
 
 #include <errno.h>
@@ -166,6 +167,14 @@ static err_t check_early(struct plan_files *files, size_t i)
     return plan_files_check(files, i, best);
 }
 
+static err_t check_known_failures(const char *path, const struct plan *plan)
+{
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
+        if (step->kind == STEP_KNOWN_FAILURE && failure_id_check(step->value) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s:%u", path, step->line);
+    return ERR_OK;
+}
+
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
@@ -180,6 +189,7 @@ err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
     for (size_t i = 0; i < files->count; i++) {
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);
+        if (err == ERR_OK) err = check_known_failures(files->paths[i], &files->plans[i]);
         if (err == ERR_OK) err = check_early(files, i);
         if (seed != NULL) files->plans[i].seed = *seed;
         if (err == ERR_OK) continue;

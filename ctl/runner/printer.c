@@ -46,7 +46,9 @@ static void print_fields(const struct test_point *point, const char *reason, str
     report_add_title(&out, point);
     report_add_seeds(&out, point);
 
-    tap_test(tap, verdict == TEST_PASSED, name);
+    bool is_known = summary_known_failure(point->summary, point->totals) != NULL;
+    if (is_known) tap_todo(tap, name, reason);
+    else tap_test(tap, verdict == TEST_PASSED, name);
     report_fields(point, verdict == TEST_FAILED ? "" : reason, tap);
 }
 
@@ -65,7 +67,7 @@ void printer_test(const struct test_point *point, struct tap *tap)
     struct out out = { line, sizeof(line), 0 };
     add_title(&out, point);
     report_add_seeds(&out, point);
-    if (verdict != TEST_PASSED) out_add(&out, ": %s", reason);
+    if (reason[0] != '\0') out_add(&out, ": %s", reason);
     else if (point->summary->is_foreign) add_foreign_work(&out, point->totals);
     else report_add_work(&out, point->totals);
 

@@ -40,8 +40,10 @@ void report_add_seeds(struct out *out, const struct test_point *point)
     bool is_partial = totals->failures.seed_count == 0 && judged < totals->planned;
 
     /* "FAIL 15 of the seeds" would seem to count failures, and the reason has that number too */
-    bool is_incomplete = summary_verdict(summary, totals) == TEST_INCOMPLETE;
-    if (is_partial && !is_incomplete)
+    enum test_verdict verdict = summary_verdict(summary, totals);
+    bool has_own_count =
+        verdict == TEST_INCOMPLETE || (verdict != TEST_PASSED && judged < totals->runs);
+    if (is_partial && !has_own_count)
         out_add(out, "%llu of the ", U(judged / runs_per_seed(point)));
     out_add(out, "seeds %llu..%llu", U(summary->from), U(summary->to));
     if (summary->shards > 1) out_add(out, ", shard %u of %u", summary->shard, summary->shards);
@@ -380,10 +382,11 @@ static void print_unpassed(const struct summary *summary, struct tap *tap)
 void report_tally(const struct summary *summary, const struct totals *total, bool has_error,
                   struct tap *tap)
 {
-    uint64_t tests[TEST_VERDICT_COUNT] = { 0 }, warnings = 0;
+    uint64_t tests[TEST_VERDICT_COUNT] = { 0 }, warnings = 0, known = 0;
     for (size_t index = 0; index < summary->test_count; index++) {
         const struct totals *test = summary_test(summary, index);
         tests[summary_verdict(summary, test)]++;
+        known += summary_known_failure(summary, test) != NULL;
         for (size_t i = 0; i < test->caveats.count; i++) {
             const struct caveat *caveat = &test->caveats.items[i];
             warnings += caveat->consequence == CONSEQUENCE_WARNING && caveat_label(caveat) != NULL;
@@ -396,7 +399,8 @@ void report_tally(const struct summary *summary, const struct totals *total, boo
 
     char text[256] = "";
     struct out out = { text, sizeof(text), 0 };
-    add_count(&out, tests[TEST_PASSED], "passed");
+    add_count(&out, tests[TEST_PASSED] - known, "passed");
+    add_count(&out, known, known == 1 ? "known failure" : "known failures");
     add_count(&out, failed, "failed");
     add_count(&out, tests[TEST_INCONCLUSIVE], "inconclusive");
     add_count(&out, tests[TEST_INCOMPLETE], "incomplete");

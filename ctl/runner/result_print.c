@@ -207,6 +207,7 @@ void result_print_evidence(const struct run_result *result, struct tap *tap)
     const char *details = result->violation.stall_details;
     for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
         tap_comment(tap, "%.*s", (int)(end - details), details);
+    if (result->end == PLAN_UNMET) tap_comment(tap, "%s", result->state);
     tap_listing(tap, result->violation.drawing);
     result_print_points(result, tap);
 

@@ -12,6 +12,7 @@
 #include "ctl/runner/races.h"
 #include "ctl/runner/summary_json.h"
 #include "fault/random/random_plan.h"
+#include "fault/result/known_failure.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -144,6 +145,7 @@ static void name_command(const struct suite *suite, const struct test *test,
     out_add(&out, "ringside %s%s", suite->subcommand, rerun_options_text(&options->shared));
     if (options->peers != 0) out_add(&out, " -n %u", options->peers);
     if (options->runs_twice) out_add(&out, " --twice");
+    if (options->explains_known_failures) out_add(&out, " --explain-known");
     if (options->has_seed) out_add(&out, " --seed %llu", U(options->seed));
     if (test->plan != NULL) add_plan_path(&out, suite, test);
 
@@ -223,7 +225,8 @@ static err_t report_point(struct suite_run *run, const char *title, const struct
 
     progress_line_end();
     printer_test(&point, &run->tap);
-    bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED;
+    bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED &&
+                      summary_known_failure(&run->summary, totals) == NULL;
     if (has_passed && test != NULL && test->plan != NULL)
         plan_files_explain_pass(test->name, test->plan, &options->shared, run->summary.is_real_time,
                                 &run->tap);
@@ -324,6 +327,9 @@ static err_t run_job(void *context, const struct job *job, struct job_outcome *o
     }
 
     err_t err = run->suite->mode->run(run->suite, job, &steps, outcome);
+    if (err == ERR_OK && job->test->plan != NULL)
+        known_failure_judge(job->test->plan, &outcome->result);
+
     bool lacks_declaration = err != ERR_OK && outcome->is_unsupported;
     if (lacks_declaration && job->test->may_skip) err = skip_job(outcome, err_context());
 
@@ -446,9 +452,11 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
     if (files->count == 0) return suite_run(suite, &random, 1);
 
     struct test *tests = xcalloc(files->count, sizeof(*tests));
-    for (size_t i = 0; i < files->count; i++)
+    for (size_t i = 0; i < files->count; i++) {
+        files->plans[i].heeds_known_failures = !suite->options->explains_known_failures;
         tests[i] = (struct test){ files->paths[i], .plan = &files->plans[i],
                                   .may_skip = files->may_skip, .lack = files->lacks[i] };
+    }
 
     int code = suite_run(suite, tests, files->count);
     free(tests);

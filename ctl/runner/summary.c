@@ -384,6 +384,14 @@ const struct caveat *summary_deciding_caveat(const struct summary *summary,
     return is_decided ? caveat_list_worst(&totals->caveats) : NULL;
 }
 
+const struct caveat *summary_known_failure(const struct summary *summary,
+                                           const struct totals *totals)
+{
+    bool is_one_test = totals->name != NULL || summary->test_count == 1;
+    if (!is_one_test || summary_verdict(summary, totals) != TEST_PASSED) return NULL;
+    return caveat_list_find(&totals->caveats, CAVEAT_KNOWN_FAILURE);
+}
+
 static void add_lack(struct out *out, const struct totals *totals, const struct attempts *lack)
 {
     bool has_operations =
@@ -429,6 +437,21 @@ static void add_caveat_reason(struct out *out, const struct totals *totals,
     if (advice != NULL) out_add(out, "; %s", advice);
 }
 
+static void add_known_failures(struct out *out, const struct summary *summary,
+                               const struct totals *totals)
+{
+    const struct caveat *first = summary_known_failure(summary, totals);
+    if (first == NULL) return;
+
+    for (const struct caveat *item = first; item < totals->caveats.items + totals->caveats.count;
+         item++) {
+        if (item->kind != CAVEAT_KNOWN_FAILURE) continue;
+
+        if (item != first) out_add(out, "; ");
+        add_caveat_reason(out, totals, item);
+    }
+}
+
 static void add_incomplete_reason(struct out *out, const struct summary *summary,
                                   const struct totals *totals)
 {
@@ -464,7 +487,7 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
         out_add(out, "--strict allows no %s: ", worst->kind == CAVEAT_SKIPPED ? "skip" : "warning");
         add_caveat_reason(out, totals, worst);
         break;
-    case TEST_PASSED:
+    case TEST_PASSED: add_known_failures(out, summary, totals); break;
     case TEST_VERDICT_COUNT: break;
     }
 }

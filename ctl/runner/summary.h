@@ -139,7 +139,10 @@ int summary_exit_code(const struct summary *summary, const struct totals *totals
 /* Return the caveat that keeps the test from passing, or NULL if no caveat does. */
 const struct caveat *summary_deciding_caveat(const struct summary *summary,
                                              const struct totals *totals);
-/* Append why the verdict is not TEST_PASSED, or nothing if it is. */
+/* Return the first known failure of a test that has passed, or NULL. */
+const struct caveat *summary_known_failure(const struct summary *summary,
+                                           const struct totals *totals);
+/* Append why the verdict is not TEST_PASSED, or else any known failures. */
 void summary_add_reason(struct out *out, const struct summary *summary,
                         const struct totals *totals);
 const char *test_verdict_name(enum test_verdict verdict);

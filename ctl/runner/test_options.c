@@ -128,6 +128,8 @@ const struct option_row seed_option_rows[] = {
       SETS_NUMBER(test_options, peers, 1, RANDOM_PEERS_MAX) },
     { "all", 0, NULL, "continue after a seed fails, and explain each distinct failure",
       .brief = "continue after a failure", SETS_FLAG(test_options, continues_after_failure) },
+    { "explain-known", 0, NULL, "treat a plan's `known-failure` like any other failure",
+      SETS_FLAG(test_options, explains_known_failures) },
     { "show", 0, NULL, "print the plans of the seeds without running them",
       SETS_FLAG(test_options, shows_plans) },
     { "for", 0, "TIME", "after TIME, start no further seeds or plans, and stop shrinking",

@@ -28,7 +28,7 @@ struct test_options {
     uint64_t from, to;
     bool has_seed; /* --seed */
     uint64_t seed;
-    bool continues_after_failure, shows_plans, wants_tap;
+    bool continues_after_failure, explains_known_failures, shows_plans, wants_tap;
     uint32_t peers; /* of each random plan, or 0 if its seed chooses */
 
     /* ---- only `sim` ---- */

@@ -16,6 +16,7 @@
 #include "check/safety/safety.h"
 #include "check/stall/diagnosis.h"
 #include "fault/command.h"
+#include "fault/execute.h"
 #include "fault/expect/expect.h"
 #include "fault/plan/plan.h"
 
@@ -88,6 +89,8 @@ struct backend {
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
     struct hold_rules *(*hold_rules)(void *state);
+    /* As in struct cluster_driver. It is only called while messages are held. */
+    void (*list_messages)(void *state, struct message_list *list);
     /* Return true if the running peers have received and handled all messages that are not held.
      * Delayed messages from before the cluster time `since_ns` do not count. In real time, this
      * waits for a turn of each peer. */

@@ -3,6 +3,7 @@
 #include "fault/interpreter/interpreter_internal.h"
 
 #include "base/raft/time_scale.h"
+#include "fault/expect/false_setting.h"
 
 #include <stdlib.h>
 
@@ -239,7 +240,9 @@ static bool run_step(struct interpreter *run, const struct step *step)
 
     switch (step->kind) {
     case STEP_CLUSTER:
-    case STEP_LOG: break; /* the peers have started with these */
+    case STEP_LOG:                  /* the peers have started with these */
+    case STEP_OPTIONAL:             /* it is a part of another step */
+    case STEP_KNOWN_FAILURE: break; /* fault/result/known_failure.h judges the result */
     case STEP_COMMAND: is_done = interpreter_run_command(run, step); break;
     case STEP_AT:
         is_done = interpreter_has_reached(run, run->rounds[run->depth].start_ns + step->time_ns);
@@ -276,6 +279,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
         step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
     if (is_expectation) interpreter_end_expectation(run, step);
     interpreter_record_time(run, step);
+    interpreter_comment_state(run, step);
     if (step->kind == STEP_COMMAND) {
         run->command_ns = run->now_ns;
         run->command_commits = interpreter_counts_now(run).commits;
@@ -383,6 +387,24 @@ static void decide_result(struct interpreter *run)
 
     uint64_t cluster_ns = run->backend->cluster_now(run->backend->state);
     request_watch_finish(&run->requests, &view, cluster_ns, &run->result);
+}
+
+/* A broken safety rule stands whatever the settings are. */
+static void note_false_setting(struct interpreter *run)
+{
+    if (run->result.end == PLAN_UNSAFE || !steering_is_wanted(&run->plan->settings)) return;
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    uint64_t age_ms = run->backend->cluster_now(run->backend->state) / NS_PER_MS;
+    bool is_old = age_ms >= view.coverage.steering.election_min_ms / 2;
+    bool has_user = run->backend->count_served == NULL;
+    peer_set prompted = is_old || has_user ? ~(peer_set)0 : run->prompted;
+
+    char text[CAVEAT_TEXT_SIZE];
+    if (false_setting_find(&view, &run->plan->settings, prompted,
+                           &(struct out){ text, sizeof(text), 0 }))
+        caveat_add(&run->result.caveats, CAVEAT_FALSE_SETTING, NULL, text);
 }
 
 /* How long the news of a server's exit may take to pass its script and its bridge. */
@@ -517,6 +539,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (!has_judged_lines) decide_result(run);
     else if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
     note_unknown_state(run);
+    note_false_setting(run);
     if (!has_judged_lines) interpreter_list_ineffective(run);
     interpreter_end_alsos(run);
     return run->result.end;

@@ -148,10 +148,12 @@ bool interpreter_run_alsos(struct interpreter *run)
 void interpreter_end_alsos(struct interpreter *run)
 {
     bool must_act = run->result.end == PLAN_DONE && !run->plan->has_optional_faults;
-    if (!must_act || run->alsos_done == run->also_count) return;
+    size_t first = run->alsos_done;
+    while (first < run->also_count && run->alsos[first]->is_optional) first++;
+    if (!must_act || first == run->also_count) return;
 
     char name[160];
-    interpreter_name_step(run, run->alsos[run->alsos_done], name, sizeof(name));
+    interpreter_name_step(run, run->alsos[first], name, sizeof(name));
     caveat_add_formatted(&run->result.caveats, CAVEAT_NO_EFFECT, "also",
                          "no effect: %s: the run ends before this time; add a `wait` or an `at`",
                          name);

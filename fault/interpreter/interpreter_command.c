@@ -53,6 +53,15 @@ static void follow_command(struct interpreter *run, const struct step *step,
 
     interpreter_update_conditions(run, step->command);
 
+    /* unless a node takes requests for its timers, the clocks of other peers may also jump */
+    const struct steering *node = &before->coverage.steering;
+    enum verb verb = step->command->verb;
+    bool jumps = verb == VERB_HEARTBEAT
+                     ? !node->takes_heartbeats
+                     : verb == VERB_TIMEOUT_NOW && node->features.reads == READS_LEASE;
+    if (verb_has(verb, DISTURBS_CLOCK)) run->prompted |= effect->peers;
+    if (jumps) run->prompted = ~(peer_set)0;
+
     if (step->command->verb == VERB_POWER_CUT) run->result.power_cut_line = step->line;
 }
 
@@ -118,7 +127,7 @@ err_t interpreter_execute(struct interpreter *run, const struct step *step,
                          (struct plan_moment){ run->now_ns, run->step_start_ns });
 
     struct command sent = *command;
-    sent.may_miss = run->plan->has_optional_faults;
+    sent.may_miss = plan_excuses_miss(run->plan, step);
     bool awaits = awaits_snapshots(run->plan, step);
     if (command->verb == VERB_SNAPSHOT) sent.is_nowait = !awaits;
 
@@ -236,7 +245,7 @@ static peer_set needed_peers(const struct interpreter *run, const struct command
     return peers;
 }
 
-/* With `faults optional`, a request for a dead peer is only a line without effect, unless the line
+/* In an optional line, a request for a dead peer is only a line without effect, unless the line
  * expects a certain result. Return true if the step is skipped for this reason. */
 static bool skips_request(struct interpreter *run, const struct step *step)
 {
@@ -246,7 +255,7 @@ static bool skips_request(struct interpreter *run, const struct step *step)
     bool has_expectation =
         step_may_fail(step) || step->ending != ENDING_USUAL || step->outcomes != 0;
     bool is_under_way = run->pending != NULL || run->report_due_ns != 0;
-    if (!run->plan->has_optional_faults || !is_awaited || has_expectation || is_under_way)
+    if (!plan_excuses_miss(run->plan, step) || !is_awaited || has_expectation || is_under_way)
         return false;
 
     peer_set dead = needed_peers(run, command);

@@ -79,13 +79,20 @@ static char *describe_lack(const struct interpreter *run, const struct step *ste
 static bool has_acted(const struct interpreter *run, const struct command *command,
                       const struct command_effect *effect)
 {
-    if (command_had_effect(command, effect)) return true;
+    if (command_had_effect(command, effect) || effect->isolates) return true;
     if (command->verb != VERB_PROPOSE || effect->peers == 0) return false;
 
     /* a proposal needs a leader, which any of these peers may be if they report no roles */
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     return !coverage_has(view.coverage, STATE_BIT(ROLE));
+}
+
+static bool is_cut_already(const struct command *command, const struct command_effect *effect)
+{
+    bool names_links = effect->senders != 0 && effect->receivers != 0 &&
+                       peer_count(effect->senders | effect->receivers) > !effect->is_any_end;
+    return verb_cuts_links(command->verb) && names_links && effect->cut > 0;
 }
 
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
@@ -103,6 +110,8 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
 
     bool was_refused = command->verb == VERB_PROPOSE && effect != NULL && effect->peers != 0;
     if (was_refused) outcome = "none of these peers leads";
+    if (effect != NULL && is_cut_already(command, effect))
+        outcome = "earlier lines have cut these links; write `heal` before this line";
 
     summary->left_behind = find_left_behind(run, command);
     summary->no_effect_text = summary->left_behind != 0
@@ -282,7 +291,8 @@ static size_t list_idle_lines(struct interpreter *run, const struct expect_view 
         const char *lack = find_lack(run, step, view, &(struct out){ text, sizeof(text), 0 });
         if (lack == NULL) continue;
 
-        bool is_needed = !may_miss && should_act(step->command, &run->effects[i]);
+        bool is_excused = may_miss || step->is_optional;
+        bool is_needed = !is_excused && should_act(step->command, &run->effects[i]);
         count += is_needed == are_needed;
         if (is_needed != are_needed) continue;
 

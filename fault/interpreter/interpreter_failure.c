@@ -7,14 +7,16 @@
 
 #include <string.h>
 
-static void set_failed_step(struct run_result *result, const struct step *step)
+static void set_failed_step(struct interpreter *run, const struct step *step)
 {
+    struct run_result *result = &run->result;
     if (result->violation.line == 0) result->violation.line = step->line;
     if (result->end != PLAN_UNMET) return;
 
     result->line = step->line;
     result->step_kind = step->kind;
     step_print(step, result->statement, sizeof(result->statement));
+    if (run->plan->is_from_file) interpreter_describe_state(run, true, result->state);
 }
 
 static void print_stall(struct tap *tap, const struct diagnosis_text *stall)
@@ -65,7 +67,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
         if (has_only_reason) violation_set_detail(&result->violation, reason);
         snprintf(result->node_problems, sizeof(result->node_problems), "%s",
                  has_only_reason ? "" : problems);
-        if (step != NULL) set_failed_step(result, step);
+        if (step != NULL) set_failed_step(run, step);
     } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
         out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);
     }
@@ -257,6 +259,7 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
 
     struct diagnosis diagnosis;
     struct diagnosis_text words;
+    question.lists_peers_itself = step != NULL && run->plan->is_from_file;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
     if (step == NULL && diagnosis.facts.holding == HOLDING_SOME) {
         /* an outage is only reported if a majority could work without the held messages */

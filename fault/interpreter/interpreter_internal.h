@@ -137,6 +137,7 @@ struct interpreter {
     uint32_t failed_attempts; /* of the step's write, with an unknown outcome */
     bool has_read_value;      /* true if the last get of `expect value` has succeeded */
     char observed[MESSAGE_SIZE];
+    char shown_state[STATE_TEXT_SIZE]; /* the last one that -v has shown */
     uint64_t next_watch_ns; /* time on the plan's clock at which to look for a leader again */
     bool watches_leader;
     struct leader_gaps leader_gaps;
@@ -150,6 +151,7 @@ struct interpreter {
     const struct step
         *step_by_role;        /* the first one that has chosen peers by their roles, or NULL */
     bool has_unknown_measure; /* a comparison has failed because Ringside cannot see its value */
+    peer_set prompted;        /* the peers whose timers or clocks a command may have advanced */
     bool is_left_running;     /* the cluster outlasts the plan */
     struct fault_log faults;
     struct request_watch requests;
@@ -340,6 +342,15 @@ void interpreter_record_time(struct interpreter *run, const struct step *step);
 void interpreter_record_repetitions(struct interpreter *run, const struct background *background);
 /* Add the lines that never had an effect to the result. */
 void interpreter_list_ineffective(struct interpreter *run);
+
+/* ---- interpreter_state.c ---- */
+
+/* Write lines with the state of each peer and the held messages. `has_last_messages` adds what each
+ * node has last sent. */
+void interpreter_describe_state(const struct interpreter *run, bool has_last_messages,
+                                char text[STATE_TEXT_SIZE]);
+/* With -v, show the state if it has changed. Call this once for each step that has ended. */
+void interpreter_comment_state(struct interpreter *run, const struct step *step);
 
 /* ---- interpreter_report.c ---- */
 

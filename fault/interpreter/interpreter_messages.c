@@ -77,7 +77,7 @@ static bool try_command(struct interpreter *run, const struct step *step)
     if (err == ERR_EMPTY && !has_waited(run, MESSAGES_WITHIN_NS)) return false;
 
     bool has_missed = err == ERR_EMPTY || err == ERR_DOWN;
-    if (has_missed && run->plan->has_optional_faults) {
+    if (has_missed && plan_excuses_miss(run->plan, step)) {
         interpreter_record_lack(run, step, outcome);
         return true;
     }

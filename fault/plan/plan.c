@@ -60,6 +60,7 @@ struct parser {
     bool has_statement, out_of_memory;
     bool has_begun;        /* true after the first step that takes effect while the peers run */
     bool is_in_comparison; /* the current line has one, so its = is no habit of another language */
+    bool is_optional;      /* the current line has had the word `optional` */
     uint32_t number;       /* number of the current line */
     struct line_parser line;
 };
@@ -86,6 +87,12 @@ static uint32_t known_peers(const struct parser *parser)
     return parser->plan.peers + parser->plan.spares;
 }
 
+static bool can_miss(enum step_kind kind)
+{
+    bool runs_verb = kind == STEP_COMMAND || kind == STEP_EVERY || kind == STEP_ALSO;
+    return runs_verb || kind == STEP_AT || kind == STEP_AWAIT || kind == STEP_NAME;
+}
+
 static void add_step(struct parser *parser, struct step step)
 {
     struct plan *plan = &parser->plan;
@@ -97,6 +104,7 @@ static void add_step(struct parser *parser, struct step step)
         grow(parser, plan->steps, plan->count, &parser->step_capacity, sizeof(*plan->steps));
     if (parser->line.failed) return;
     step.line = parser->number;
+    step.is_optional = parser->is_optional && can_miss(step.kind);
     step.name_table = plan->names;
     step.doubt = parser->line.doubt;
     plan->steps[plan->count++] = step;
@@ -217,6 +225,11 @@ static void parse_cluster(struct parser *parser, struct step *step)
 
     if (settings_check(&plan->settings, plan->peers) != ERR_OK)
         line_error(line, "%s", err_context());
+}
+
+static void parse_known_failure(struct parser *parser, struct step *step)
+{
+    step->value = line_text(&parser->line, "a failure's ID, which `sim --all` shows", 1, TEXT_MAX);
 }
 
 static void parse_log(struct parser *parser, struct step *step)
@@ -548,6 +561,14 @@ static void parse_result(struct line_parser *line, enum verb verb, struct step *
         step->ending = ending;
         return;
     }
+
+    if (verb == VERB_GET && !line->failed && !line_at_end(line)) {
+        line_error(line,
+                   "expected %s'no answer' or 'any result'; to check the value, write `expect "
+                   "value KEY VALUE`",
+                   choices);
+        line->error->is_habit = true;
+    }
     line_expected(line, "%s'no answer' or 'any result'", choices);
 }
 
@@ -592,13 +613,18 @@ static void parse_statement(struct parser *parser, bool after_at)
         [STEP_WITH] = parse_with,       [STEP_AWAIT] = parse_await,
         [STEP_LOG] = parse_log,         [STEP_COMMAND] = parse_command,
         [STEP_NAME] = parse_name,       [STEP_ALSO] = parse_also,
-        [STEP_HOLDUPS] = parse_holdups,
+        [STEP_HOLDUPS] = parse_holdups, [STEP_KNOWN_FAILURE] = parse_known_failure,
     };
     struct line_parser *line = &parser->line;
+    bool says_optional = line_accept(line, "optional");
+    parser->is_optional |= says_optional;
+
     struct step step = { .kind = 0 };
     while (step.kind < STATEMENT_COUNT && !line_is(line, statement_rows[step.kind].word))
         step.kind++;
 
+    if (says_optional && !can_miss(step.kind))
+        line_expected(line, "a line that can miss: a verb, at, every, also, await or name");
     if (step.kind == STEP_CLUSTER && parser->has_statement)
         line_error(line, "'cluster' must be the first statement");
     if (step.kind == STEP_LOG && parser->has_begun)
@@ -641,7 +667,7 @@ static err_t parse_line(struct parser *parser, const char *source)
 {
     struct line_parser *line = &parser->line;
     line->names = parser->plan.names;
-    parser->is_in_comparison = false;
+    parser->is_in_comparison = parser->is_optional = false;
     if (!line_at_end(line)) parse_statement(parser, false);
 
     line_close(line);
@@ -790,10 +816,10 @@ static void add_usage(struct out *out, const char *text, size_t length,
     int count = (int)MIN_OF((size_t)error->column - 1, (size_t)(end - start));
     snprintf(before, sizeof(before), "%.*s", count, start);
 
-    /* only `at`, `every` and `also`, with their times, can precede a verb */
+    /* only `at`, `every` and `also`, with their times, and `optional` can precede a verb */
     const char *word = strtok_r(before, " \t", &rest);
     bool is_timed = false;
-    for (enum step_kind kind = STEP_AT; word != NULL && kind <= STEP_ALSO; kind++)
+    for (enum step_kind kind = STEP_AT; word != NULL && kind <= STEP_OPTIONAL; kind++)
         is_timed |= strcasecmp(word, statement_rows[kind].word) == 0;
     while (is_timed && word != NULL && verb_of_line(word) == VERB_COUNT)
         word = strtok_r(NULL, " \t", &rest);
@@ -814,6 +840,7 @@ err_t plan_load(const char *path, struct plan *plan, struct parse_error *error)
     err_t err = read_file(path, &text, &length);
     if (err != ERR_OK) return err;
     err = plan_parse(text, length, plan, error);
+    plan->is_from_file = err == ERR_OK;
 
     char usage[256] = "";
     bool has_repair = error->suggestion != NULL || error->is_habit;

@@ -52,6 +52,11 @@
       "snapshot after BYTES "                                                                      \
       "of log entries (default 64 MiB)",                                                           \
       START, "set the number of peers and the settings", "cluster 3 seed 7")                       \
+    X(KNOWN_FAILURE, "known-failure", "ID",                                                        \
+      "`sim` and `run` pass the plan only if some run has the failure with this ID, or breaks "    \
+      "this "                                                                                      \
+      "rule, and no run fails in another way",                                                     \
+      CHECKS, "pass only while the plan fails in this way", "known-failure crash")                 \
     X(LOG, "log", "PEER [term N] [vote PEER|none] [terms N...]",                                   \
       "start PEER with this term and vote, and with one entry for each of the terms; must "        \
       "precede all other steps",                                                                   \
@@ -66,6 +71,9 @@
       "run the verb once when the cluster's clock shows TIME, wherever this line stands; no line " \
       "waits for it",                                                                              \
       TIME, "run a verb at a time, beside the other lines", "also 3.2s kill 2")                    \
+    X(OPTIONAL, "optional", "LINE",                                                                \
+      "let this one line have no effect, as `faults optional` does for all lines", CHECKS,         \
+      "let this one line have no effect", "optional drop held")                                    \
     X(WAIT, "wait", "TIME | EXPECTATION [within TIME]",                                            \
       "continue after TIME, or when the expectation is met (fails after 30s)", TIME,               \
       "wait for an expectation, or a time such as 2s", "wait leader")                              \
@@ -250,10 +258,12 @@ struct step {
     const struct command *command; /* for COMMAND, EVERY and ALSO; otherwise NULL */
     bool no_answer;                /* for COMMAND: true if the operation must not succeed */
     bool any_result;               /* for COMMAND: true if the operation need not succeed */
+    bool is_optional;              /* its line begins with `optional` */
     bool allows_long_holdups;      /* for HOLDUPS */
     enum answer_ending ending;     /* for COMMAND: the result that the operation must have */
     const char *doubt;             /* as in struct line_parser */
-    /* the arguments of EXPECT_VALUE (`value` may be NULL), or the text of SAY (in `value`) */
+    /* the arguments of EXPECT_VALUE (`value` may be NULL); `value` is also the text of SAY, and the
+     * ID of KNOWN_FAILURE */
     const char *key, *value;
     enum pane pane;                  /* for SAY: the pane to open */
     enum lesson_direction direction; /* for WITH; its argument is `value` or `number` */
@@ -279,9 +289,11 @@ struct plan {
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
-    uint32_t header_line;     /* of `cluster`, or 0 if the source has none */
-    bool has_optional_faults; /* a line may have no effect, as many lines of a random plan do */
-    bool renews_deadlines;    /* a step may take longer while a follower is catching up */
+    uint32_t header_line;      /* of `cluster`, or 0 if the source has none */
+    bool has_optional_faults;  /* a line may have no effect, as many lines of a random plan do */
+    bool renews_deadlines;     /* a step may take longer while a follower is catching up */
+    bool is_from_file;         /* a user has written it, so a failure shows the state at its line */
+    bool heeds_known_failures; /* otherwise, its `known-failure` lines mean nothing */
     /* the state of each peer at the start, which Raft can reach; NULL without `log` statements */
     struct given_state *given;
     struct peer_names *names; /* NULL without `name` statements */
@@ -291,6 +303,12 @@ struct plan {
     struct comparison *comparisons; /* likewise */
     char *text;                     /* the source text, which contains the keys and values */
 };
+/* Return true if the step may have no effect. */
+static inline bool plan_excuses_miss(const struct plan *plan, const struct step *step)
+{
+    return plan->has_optional_faults || step->is_optional;
+}
+
 /* Parse `length` bytes of untrusted input. If it is invalid, fill `error` and return ERR_INPUT.
  * Return ERR_SYSTEM if out of memory. On success, call plan_free later. On an error, the plan is
  * empty. */

@@ -86,7 +86,12 @@ static void out_background(struct out *out, const struct step *step)
 static void out_step(struct out *out, const struct step *step)
 {
     switch (step->kind) {
-    case STEP_CLUSTER: break; /* out_plan() prints the header */
+    case STEP_CLUSTER:
+    case STEP_OPTIONAL: break; /* out_plan() prints these */
+    case STEP_KNOWN_FAILURE:
+        out_add(out, "known-failure ");
+        out_word(out, step->value);
+        break;
     case STEP_COMMAND:
         out_command(out, step->command);
         if (step->no_answer) out_add(out, " expect no answer");
@@ -154,7 +159,7 @@ size_t step_print(const struct step *step, char *text, size_t size)
 /* Return true if the step can follow an `at` on the same line. */
 static bool follows_at(const struct step *step)
 {
-    bool has_own_time = step->kind == STEP_AT || step->kind == STEP_ALSO;
+    bool has_own_time = step->kind <= STEP_AT || step->kind == STEP_ALSO;
     return !has_own_time && step->kind != STEP_REPEAT && step->kind != STEP_END;
 }
 
@@ -184,10 +189,12 @@ static void out_plan(struct out *out, const struct plan *plan, bool keeps_lines)
         out_add(out, "%*s", 4 * depth, "");
 
         bool is_prefix = step->kind == STEP_AT && i + 1 < plan->count && follows_at(step + 1);
-        bool shares_line = is_prefix && (!keeps_lines || step[1].line == step->line);
+        bool would_spread = is_prefix && step->is_optional && !step[1].is_optional;
+        bool shares_line = is_prefix && (keeps_lines ? step[1].line == step->line : !would_spread);
+        if (step->is_optional) out_add(out, "optional ");
         if (shares_line) {
             out_step(out, step++);
-            out_add(out, " ");
+            out_add(out, step->is_optional && !step[-1].is_optional ? " optional " : " ");
             i++;
         }
 

@@ -287,11 +287,23 @@ static bool expects_harm(const struct step *step)
     return false;
 }
 
+static bool demands_effect(const struct plan *plan, enum verb verb)
+{
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        bool is_fault = step->command != NULL && command_is_fault(step->command);
+        if (is_fault && step->command->verb == verb && !step->is_optional) return true;
+    }
+    return false;
+}
+
 void run_result_note_spared_disks(struct run_result *result, const struct plan *plan)
 {
     if (result->end != PLAN_DONE || plan->has_optional_faults) return;
-    disk_gap_add_idle_faults(result->coverage.disk_gaps, result->power_cut_line != 0,
-                             &result->caveats);
+
+    unsigned gaps = result->coverage.disk_gaps;
+    if (!demands_effect(plan, VERB_SLOW_DISK)) gaps &= ~(1u << GAP_NO_SYNC);
+    bool needs_loss = result->power_cut_line != 0 && demands_effect(plan, VERB_POWER_CUT);
+    disk_gap_add_idle_faults(gaps, needs_loss, &result->caveats);
 }
 
 void run_result_excuse_missed_fault(struct run_result *result, const struct plan *plan,

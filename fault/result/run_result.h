@@ -30,6 +30,8 @@ static inline int interpreter_exit_code(enum interpreter_end end)
     return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;
 }
 
+enum { STATE_TEXT_SIZE = 2048 };
+
 /* A line of the plan that has never had an effect. */
 enum { IDLE_LINES_MAX = 12 };
 struct idle_line {
@@ -81,8 +83,9 @@ struct run_result {
     uint32_t line;
     enum step_kind step_kind;
     char statement[256];
-    bool lacks_majority;  /* it needed one, but faults had left none */
-    bool blames_handicap; /* as in struct diagnosis */
+    char state[STATE_TEXT_SIZE]; /* see interpreter_state.c; "" unless the plan is from a file */
+    bool lacks_majority;         /* it needed one, but faults had left none */
+    bool blames_handicap;        /* as in struct diagnosis */
 
     bool has_outlasted_plan; /* the run has gone on after its last line, to await a recovery */
     bool has_closing_check;  /* the plan itself has passed, and that check has begun */
@@ -108,10 +111,12 @@ struct run_result {
     bool is_leaderless_inferred; /* see run_result_infer_leaderless() */
 };
 
-/* Return true if the run has failed, and no caveat excuses that. */
+/* Return true if the run has failed, and no caveat excuses or expects that. */
 static inline bool run_result_has_failed(const struct run_result *result)
 {
-    return result->end != PLAN_DONE && caveat_list_with(&result->caveats, EXCUSES_FAILURE) == NULL;
+    return result->end != PLAN_DONE &&
+           caveat_list_with(&result->caveats, EXCUSES_FAILURE) == NULL &&
+           caveat_list_find(&result->caveats, CAVEAT_KNOWN_FAILURE) == NULL;
 }
 
 /* Return true if a test would pass with only this run. It must have had a `struct tap`, or lines

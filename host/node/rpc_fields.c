@@ -97,7 +97,7 @@ static bool may_hold_term(const json_t *value, json_int_t newest)
 /* Return true if a member whose meaning is unknown could hold the term of an entry. */
 static bool may_name_entry_term(json_t *body)
 {
-    static const char known[] = "@(type|term|msgid|inreplyto|ringsidekind|*index)";
+    static const char known[] = "@(type|term|msgid|inreplyto|ringside@(kind|summary)|*index)";
     if (!json_is_object(body)) return true;
 
     json_int_t term = (json_int_t)rpc_fields_term(body);
@@ -185,6 +185,21 @@ static uint8_t last_kind_of(rpc_set kinds)
     return (uint8_t)(31 - __builtin_clz(kinds));
 }
 
+const char *rpc_fields_summary(const json_t *body)
+{
+    const char *summary = json_string_value(json_object_get(body, "ringside_summary"));
+    return summary != NULL ? summary : "";
+}
+
+/* Keep only whole clauses, because half a number is a wrong one. */
+static void copy_summary(struct node_rpc *rpc, const char *summary)
+{
+    size_t length = strnlen(summary, sizeof(rpc->summary));
+    if (summary[length] != '\0')
+        while (length > 0 && summary[length] != ',') length--;
+    memcpy(rpc->summary, summary, length);
+}
+
 struct node_rpc rpc_fields_read(json_t *body, rpc_set stated)
 {
     const char *type = rpc_fields_type(body);
@@ -193,7 +208,13 @@ struct node_rpc rpc_fields_read(json_t *body, rpc_set stated)
 
     struct node_rpc rpc = { 0 };
     enum message_kind kind = read_rpc(body, letters, &rpc);
-    if (kind == MESSAGE_NODE) rpc = (struct node_rpc){ .is_pre_vote = rpc.is_pre_vote };
+    rpc_set apparent = RPC_ALL_PARTS(rpc_kind_of(kind, true) / PART_COUNT);
+    if (stated != 0 && (stated & apparent) == 0) kind = MESSAGE_NODE;
+    if (kind == MESSAGE_NODE) {
+        bool states_pre_vote = (stated & RPC_ALL_PARTS(RPC_PRE_VOTE)) != 0;
+        rpc = (struct node_rpc){ .is_pre_vote = rpc.is_pre_vote || states_pre_vote };
+        copy_summary(&rpc, rpc_fields_summary(body));
+    }
 
     bool may_acknowledge = kind == MESSAGE_APPEND_REPLY || kind == MESSAGE_NODE;
     rpc.may_name_entry_term = may_acknowledge && may_name_entry_term(body);
@@ -229,7 +250,8 @@ static bool names_other_node(const json_t *value, uint32_t self)
 /* A member that is false or null marks nothing. */
 static bool is_usual_in_vote(const char *letters, const json_t *value)
 {
-    static const char usual[] = "@(type|term|msgid|inreplyto|ringsidekind|lastlogindex|lastlogterm|"
+    static const char usual[] = "@(type|term|msgid|inreplyto|ringside@(kind|summary)|"
+                                "lastlogindex|lastlogterm|"
                                 "?(vote)granted|" SENDER_NAMES ")";
     return json_is_false(value) || json_is_null(value) ||
            fnmatch(usual, letters, FNM_EXTMATCH) == 0;

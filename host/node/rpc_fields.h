@@ -13,6 +13,8 @@
 /* Describe the body of a message, which may be any value. Names match in any spelling, such as
  * lastLogIndex or last_log_index. */
 struct node_rpc rpc_fields_read(json_t *body, rpc_set stated);
+/* Return the member `ringside_summary`, or "". It is untrusted. */
+const char *rpc_fields_summary(const json_t *body);
 /* Return what the line that node `self` has written says about the origin of that RPC. */
 enum rpc_origin rpc_fields_origin(json_t *line, uint32_t self, const struct node_rpc *rpc);
 /* Read the line that node `self` has written for the rules from messages, which also know the names

@@ -70,6 +70,9 @@ err_t settings_from_json(json_t *object, struct steering *steering)
     json_object_foreach (object, name, value)
         if (read_setting(name, value, steering) != ERR_OK) return ERR_INPUT;
 
+    if (json_object_get(object, "pre_vote") != NULL) steering->confirmed |= SETTING_BIT(PRE_VOTE);
+    if (json_object_get(object, "reads") != NULL) steering->confirmed |= SETTING_BIT(READS);
+
     bool has_one_bound = (steering->election_min_ms == 0) != (steering->election_max_ms == 0);
     if (has_one_bound || steering->election_min_ms > steering->election_max_ms)
         return err_set(ERR_INPUT, "'election_min_ms' and 'election_max_ms' must form a range");

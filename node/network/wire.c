@@ -206,14 +206,21 @@ static void set_node_rpc(struct message_event *message_event, const struct node_
     message_event->kind = (uint8_t)MIN_OF(rpc->kind, MESSAGE_NODE);
     message_event->granted = rpc->granted != 0;
     message_event->count = (uint16_t)MIN_OF(rpc->count, UINT16_MAX);
-    message_event->prev_index = rpc->prev.index;
-    message_event->prev_term = rpc->prev.term;
     if (message_event->event == TRACE_SENT) message_event->detail = rpc->commit_index;
-    if (message_event->kind != MESSAGE_NODE) return;
+    if (message_event->kind != MESSAGE_NODE) {
+        message_event->prev_index = rpc->prev.index;
+        message_event->prev_term = rpc->prev.term;
+        return;
+    }
 
+    static_assert(MESSAGE_SUMMARY_MAX == TRACE_TYPE_MAX, "one takes the place of the other");
+    bool is_recognized = rpc->rpc_kind < RPC_UNRECOGNIZED;
+    message_event->known_kind = is_recognized ? rpc->rpc_kind + 1 : 0;
+    message_event->has_summary = is_recognized && rpc->summary[0] != '\0';
     message_event->is_reply = rpc->is_reply != 0;
     message_event->asks_pre_vote = rpc->rpc_kind == RPC_KIND(RPC_PRE_VOTE, PART_REQUEST);
-    memcpy(message_event->type, rpc->type, TRACE_TYPE_MAX);
+    memcpy(message_event->type, message_event->has_summary ? rpc->summary : rpc->type,
+           TRACE_TYPE_MAX);
 }
 
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame)

@@ -46,7 +46,10 @@ enum rpc_origin : uint8_t {
 
 /* What Ringside knows of a message between users' nodes (host/node/rpc_fields.h). */
 struct node_rpc {
-    struct entry_id prev; /* this and the next two are as in struct message_event */
+    union {
+        struct entry_id prev; /* this and the next two numbers are as in struct message_event */
+        char summary[MESSAGE_SUMMARY_MAX]; /* for MESSAGE_NODE; it may lack a null byte */
+    };
     uint64_t commit_index;
     uint32_t count;
     char type[MESSAGE_TYPE_SIZE]; /* the node's own, padded with null bytes */

@@ -288,6 +288,7 @@ static const struct record_field peer_fields[] = {
     EACH(seen.runs, .term, 3080, 8, 8, 16),
     FIELD(page.node_traits.shows_candidates, 3200, 1),
     FIELD(page.node_traits.is_measured, 3201, 1),
+    FIELD(page.node_traits.steering.confirmed, 3202, 1),
 };
 #undef STRUCT
 
@@ -315,6 +316,8 @@ static const struct record_field transit_fields[] = {
     FIELD(begun_ns, 96, 8),
     FIELD(ended_ns, 104, 8),
     FIELD(is_copy, 112, 1),
+    FIELD(sent.known_kind, 120, 1),
+    FIELD(sent.has_summary, 121, 1),
 };
 #undef STRUCT
 

@@ -375,14 +375,18 @@ static struct plan random_plan(struct rng *rng)
         if (step->kind == STEP_NAME || (step->kind == STEP_END && depth == 0)) continue;
         if (step->kind == STEP_REPEAT && (depth == REPEAT_DEPTH_MAX || i + depth + 2 > wanted))
             continue;
-        if (step->kind == STEP_ALSO && depth > 0) continue;
+        if (step->kind == STEP_OPTIONAL || (step->kind == STEP_ALSO && depth > 0)) continue;
+        bool can_miss = step->kind == STEP_COMMAND || step->kind <= STEP_ALSO;
+        step->is_optional = can_miss && below(rng, 4) == 0;
         if (step->kind == STEP_COMMAND || step->kind == STEP_EVERY || step->kind == STEP_ALSO) {
             plan.commands[i] = random_command(rng, plan.peers, space);
             step->command = &plan.commands[i];
         }
         switch (step->kind) {
-        case STEP_NAME:       /* peer_names_test.c prints these */
-        case STEP_CLUSTER:    /* the `cluster` line is not a step */
+        case STEP_NAME:          /* peer_names_test.c prints these */
+        case STEP_KNOWN_FAILURE: /* plan_state.md has these */
+        case STEP_OPTIONAL:
+        case STEP_CLUSTER:    /* neither is a step */
         case STEP_LOG: break; /* given_state_test.c prints these */
         case STEP_COMMAND: random_outcome(rng, step); break;
         case STEP_AT: step->time_ns = last[depth] = number(rng, last[depth], TIME_MAX_NS); break;
@@ -439,7 +443,8 @@ static void random_plans_can_be_printed_and_parsed(void **unused)
         if (plan_parse(printed, strlen(printed), &again, &error) != ERR_OK)
             fail_msg("%u:%u: %s\n%s", error.line, error.column, error.text, printed);
         for (size_t step = 0; step < MIN_OF(plan.count, again.count); step++)
-            if (!step_equal(&plan.steps[step], &again.steps[step]))
+            if (!step_equal(&plan.steps[step], &again.steps[step]) ||
+                plan.steps[step].is_optional != again.steps[step].is_optional)
                 fail_msg("line %u is different:\n%s", again.steps[step].line, printed);
         if (!plan_equal(&plan, &again)) fail_msg("the parsed plan is different:\n%s", printed);
         plan_free(&again);

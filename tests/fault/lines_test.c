@@ -1,5 +1,5 @@
 /* tests/fault/lines_test.c - a word such as `random` chooses a peer that its verb can affect, and
- * the verdicts on lines that miss. REWRITE=1 renews tests/ctl/terminal/lines.md. */
+ * the verdicts on lines that miss. REWRITE=1 renews its transcripts in tests/ctl/terminal. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -81,12 +81,26 @@ static void also_and_single_messages_match_the_transcript(void **state)
     run_transcript("also");
 }
 
+static void states_and_known_failures_match_the_transcript(void **state)
+{
+    UNUSED(state);
+    run_transcript("plan_state");
+}
+
+static void verdicts_on_nodes_match_the_transcript(void **state)
+{
+    UNUSED(state);
+    run_transcript("plan_nodes");
+}
+
 int main(void)
 {
     GROUP_ROWS_WITH(rows, name, each_seed_hits, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(instant_pause_fails_in_real_time));
     GROUP_TEST(verdicts_match_the_transcript);
     GROUP_TEST(also_and_single_messages_match_the_transcript);
+    GROUP_TEST(states_and_known_failures_match_the_transcript);
+    GROUP_TEST(verdicts_on_nodes_match_the_transcript);
 
     TESTS_IN(MEDIUM_RUN, "verdicts_*", "*_in_real_time");
     TESTS_IN(SHORT_RUN, "*");

@@ -133,7 +133,7 @@ static const struct row {
       EXIT_UNMET, "the client gets no result", "no entry" },
     { "even a stall with an obstacle lists the peers", VARIANT "raft",
       "cluster 3\nput x 1\nkill follower\nkill follower\nput x 2\n", EXIT_UNMET,
-      "of term 1, last sent AppendEntries", NULL },
+      "of term 1, commit 1, last sent AppendEntries", NULL },
     { "late reports break no rule", OBSCURE "reports-later", "cluster 3\nput x 1\n", EXIT_UNSAFE,
       "<<REPORTS_LATE term=1>>", "election-safety" },
     { "prompt reports prove an early commit", VARIANT "flawed commits-alone",

@@ -30,8 +30,9 @@ static const struct rpc_row {
     { "entries with another name", APPEND ",'log':[1]", "a, term 7" },
     { "negative index", "'type':'a','last_log_index':-1,'last_log_term':0", "a, term 7" },
     { "other success", "'type':'snapshot_ok','success':true", "snapshot_ok, term 7" },
-    { "pre-vote type", "'type':'PreVote','vote_granted':true", "PreVote, term 7" },
-    { "pre-vote flag", "'type':'a','pre_vote':true,'vote_granted':true", "a, term 7" },
+    { "pre-vote type", "'type':'PreVote','vote_granted':true", "PreVote-granted, term 7" },
+    { "pre-vote flag", "'type':'a','pre_vote':true,'vote_granted':true",
+      "PreVote-granted (a), term 7" },
 };
 
 static struct frame frame_with(const char *members)

@@ -25,7 +25,7 @@ import threading
 
 LOG_LINE = re.compile(r"^at (\d+) ms, n(\d+) (reads |writes to stderr: |writes |)(?:a duplicate: )?(.*)$", re.M)
 MEMBER = re.compile(r' (\S+?)=("(?:[^"\\]|\\.)*"|\[\d+ items?\]|\S+)')
-ENVELOPE = "type", "msg_id", "in_reply_to", "ringside", "ringside_kind", "ringside_resent"
+ENVELOPE = "type", "msg_id", "in_reply_to", "ringside", "ringside_kind", "ringside_resent", "ringside_summary"
 LAB_ENVELOPE = "op", "data", "lab_prefix"
 DUPLICATE = " (a duplicate)"
 
@@ -140,11 +140,14 @@ def quotes(text, line, log):
     if log.is_lab and "lab_term" in body:
         body["term"] = body.pop("lab_term")
         hidden += ("term",) if body["term"] is None else ()
+    name = body.get("ringside_kind") or body["type"]
+    if body.get("ringside_kind") and isinstance(body.get("data"), str):
+        hidden += ("data",)
     members = list(flatten(item for item in body.items() if item[0] not in hidden))
     shown = MEMBER.findall(text)
 
     is_complete = len(shown) == len(members) or len(shown) < len(members) and text.endswith(" ...")
-    return text.split()[0] == line["body"]["type"] and is_complete and all(
+    return text.split()[0] == name and is_complete and all(
         name == real_name and shows(value, real) for (name, value), (real_name, real) in zip(shown, members))
 
 

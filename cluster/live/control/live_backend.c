@@ -109,6 +109,11 @@ static bool is_settled(void *state, uint64_t since_ns)
            live_messages_count_arrivals(cluster) == arrivals;
 }
 
+static void list_messages(void *state, struct message_list *list)
+{
+    live_messages_list(((struct live_backend *)state)->supervisor, list);
+}
+
 static struct hold_rules *hold_rules(void *state)
 {
     return live_messages_rules(((struct live_backend *)state)->supervisor);
@@ -523,6 +528,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .is_volatile = is_volatile,
                      .observe = observe,
                      .hold_rules = hold_rules,
+                     .list_messages = list_messages,
                      .is_settled = is_settled,
                      .check_history = check_history,
                      .get_violation = get_violation,

@@ -114,11 +114,13 @@ void transit_text(const struct transit *transit, bool several, char text[LABEL_M
 {
     const struct message_event *sent = &transit->sent;
     bool has_entries = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0;
+    uint8_t rpc_kind = message_event_rpc_kind(sent);
     struct out out = { text, LABEL_MAX, 0 };
     text[0] = '\0';
 
     if (message_is_old(sent)) out_add(&out, "old ");
-    if (sent->kind == MESSAGE_NODE) out_characters(&out, sent->type, TRACE_TYPE_MAX);
+    if (sent->kind == MESSAGE_NODE && rpc_kind != RPC_UNRECOGNIZED) rpc_kind_print(&out, rpc_kind);
+    else if (sent->kind == MESSAGE_NODE) out_characters(&out, sent->type, TRACE_TYPE_MAX);
     else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
     else if (several) out_add(&out, "entries");
     else out_add(&out, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");

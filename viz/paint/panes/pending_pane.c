@@ -90,15 +90,16 @@ static void paint_fields(const struct area *area, int y, const struct model *mod
 }
 
 /* Draw the fields of the message that the current event of a recording is about. */
-static void paint_past(const struct area *area, const struct model *model, const struct view *view)
+static void paint_past(const struct area *area, const struct model *model, const struct view *view,
+                       bool has_list)
 {
     struct trace_event event;
     struct message_event message;
     char text[256];
     if (model->recording == NULL || !recording_event(model->recording, view->at, &event) ||
         !message_event_decode(&event, &message)) {
-        put_text(area, 0, 1, INK_QUIET,
-                 "a recording shows what happened, not what could happen next");
+        if (!has_list)
+            put_text(area, 0, 1, INK_QUIET, "no message is held at this point of the recording");
         return;
     }
     trace_event_text(&event, text, sizeof(text));
@@ -107,9 +108,38 @@ static void paint_past(const struct area *area, const struct model *model, const
     put_wrapped(area, 1, INK_PLAIN, text);
 }
 
+/* List the messages that a recording shows as held, oldest first. Return the rows that it uses. */
+static int paint_held_in_past(const struct area *area, const struct model *model)
+{
+    const struct in_flight *in_flight = &model->cluster.in_flight;
+    int count = 0;
+    for (uint32_t i = 0; i < in_flight->count; i++)
+        count += in_flight->transit[i].deliver_at_ns == TIME_NEVER;
+
+    int shown = count <= area->rows ? count : area->rows - 1, y = 0;
+    for (uint32_t i = 0; i < in_flight->count && y < shown; i++) {
+        const struct transit *transit = &in_flight->transit[i];
+        if (transit->deliver_at_ns != TIME_NEVER) continue;
+
+        struct held_message message = { .sequence = transit->sent.sequence,
+                                        .from = transit->sent.from,
+                                        .to = transit->sent.to,
+                                        .flags = transit->is_copy ? HELD_COPY : 0 };
+        paint_message(area, y, model, &message);
+        int x = put_glyph(area, y, WHEN, INK_FAULT, GLYPH_HELD) + 1;
+        put_text(area, y++, x, INK_QUIET, "held");
+    }
+    if (count > shown) put_text(area, y++, PEERS + 1, INK_QUIET, "%d more", count - shown);
+    return y;
+}
+
 static void paint_empty(const struct area *area, const struct model *model, const struct view *view)
 {
-    if (model->past) paint_past(area, model, view);
+    int used = model->past ? paint_held_in_past(area, model) : 0;
+    int top = MIN_OF(used + (used > 0), area->rows);
+    const struct area rest = area_part(area, top, 0, area->rows - top, area->columns);
+
+    if (model->past) paint_past(&rest, model, view, used > 0);
     else put_text(area, 0, 1, INK_QUIET, "no message is held, and no peer reports a running timer");
 }
 

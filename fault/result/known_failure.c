@@ -1,0 +1,46 @@
+/* fault/result/known_failure.c - turns an expected failure, or its absence, into a caveat. */
+#include "fault/result/known_failure.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static bool names_failure(const struct step *step, const struct run_result *result)
+{
+    if (step->kind != STEP_KNOWN_FAILURE || result->end == PLAN_DONE) return false;
+
+    const char *rule = failure_name(violation_kind(&result->violation));
+    return failure_id_equals(result->id, step->value) || strcmp(rule, step->value) == 0;
+}
+
+bool known_failure_is_new(const struct plan *plan, const struct run_result *result)
+{
+    for (size_t i = 0; plan->heeds_known_failures && i < plan->count; i++)
+        if (names_failure(&plan->steps[i], result)) return false;
+    return run_result_has_failed(result);
+}
+
+static void judge_line(const struct step *step, struct run_result *result)
+{
+    char line[16];
+    snprintf(line, sizeof(line), "%u", step->line);
+
+    if (names_failure(step, result)) {
+        caveat_add_formatted(&result->caveats, CAVEAT_KNOWN_FAILURE, line, "known failure %s: %.*s",
+                             result->id.text, (int)strcspn(result->failure, "\n"), result->failure);
+        return;
+    }
+
+    bool may_be_hidden = ignore_list_total(&result->ignored).runs > 0;
+    caveat_add_formatted(&result->caveats, CAVEAT_MISSING_FAILURE, line,
+                         "line %u: the known failure %s did not occur%s", step->line, step->value,
+                         may_be_hidden ? ", or --ignore has hidden it" : "");
+}
+
+void known_failure_judge(const struct plan *plan, struct run_result *result)
+{
+    bool is_known = run_result_has_failed(result) && !known_failure_is_new(plan, result);
+    if (!plan->heeds_known_failures || (result->end != PLAN_DONE && !is_known)) return;
+
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
+        if (step->kind == STEP_KNOWN_FAILURE) judge_line(step, result);
+}

@@ -1,0 +1,19 @@
+/* fault/result/known_failure.h - compares a run with the `known-failure` lines of its plan.
+ *
+ * A bug may show only in some seeds, so one run cannot say that it is gone. Each run gets a caveat
+ * for each line, which says whether that failure has occurred. The test then fails if all of its
+ * runs have missed one, also if they are spread over shards.
+ *
+ * Leaves that sum to ctl/runner/summary.h. */
+#ifndef FAULT_RESULT_KNOWN_FAILURE_H
+#define FAULT_RESULT_KNOWN_FAILURE_H
+
+#include "fault/result/run_result.h"
+
+/* Return true if the run has failed, and its plan does not expect that. */
+bool known_failure_is_new(const struct plan *plan, const struct run_result *result);
+/* Add the caveats to a finished run. After a known failure, it counts as passed.
+ * A second call changes nothing. */
+void known_failure_judge(const struct plan *plan, struct run_result *result);
+
+#endif
