@@ -342,11 +342,18 @@ void rs_send_kind(int to, const char *type, const char *kind, int64_t term, cons
                   size_t size)
 {
     REQUIRE_KIT_THREAD();
+    rs_send_summary(to, type, kind, NULL, term, data, size);
+}
+
+void rs_send_summary(int to, const char *type, const char *kind, const char *summary, int64_t term,
+                     const void *data, size_t size)
+{
+    REQUIRE_KIT_THREAD();
     require(to != 0, "rs_send got node 0, but IDs start at 1");
     require(size <= 500000, "rs_send got %zu bytes (expected at most 500000)", size);
 
-    json_t *body =
-        json_pack("{ss ss* so}", "type", type, "ringside_kind", kind, "data", to_hex(data, size));
+    json_t *body = json_pack("{ss ss* ss* so}", "type", type, "ringside_kind", kind,
+                             "ringside_summary", summary, "data", to_hex(data, size));
     if (term != RS_UNKNOWN) json_object_set_new(body, "term", json_integer(term));
     post(&kit.outbox, name_of(to), body);
 }

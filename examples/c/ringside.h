@@ -197,6 +197,10 @@ void rs_send(int to, const char *type, int64_t term, const void *data, size_t si
 void rs_send_kind(int to, const char *type, const char *kind, int64_t term, const void *data,
                   size_t size);
 
+/* Do the same, and add a few words for people, such as "5..7, commit 4". They may be NULL. */
+void rs_send_summary(int to, const char *type, const char *kind, const char *summary, int64_t term,
+                     const void *data, size_t size);
+
 /* Helps to encode messages and records. Start with zeros, and free `data` afterwards. */
 struct rs_buffer {
     char *data;

@@ -5,14 +5,13 @@ package main
 
 import (
 	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
 	"go.etcd.io/etcd/raft/tracker"
 )
 
 // mayRead keeps followers from forwarding reads, because the network could duplicate them. Without a
 // leader, the library would drop a read silently.
 func (n *node) mayRead() bool {
-	return n.isLeader() || n.BasicStatus().Lead != raft.None && n.buggifyAlways("repeated-read")
+	return n.isLeader() || n.status().Lead != raft.None && n.buggifyAlways("repeated-read")
 }
 
 // readContext gives each read a serial number, because the library confuses reads with the same context.
@@ -39,10 +38,10 @@ func (n *node) handOverIfRemoved() {
 }
 
 // isLateRejection makes the check that the library omits while it probes a follower.
-func (n *node) isLateRejection(m pb.Message) (isLate bool) {
-	if m.Reject {
+func (n *node) isLateRejection(m raftMessage) (isLate bool) {
+	if val(m.Reject) {
 		n.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-			isLate = isLate || id == m.From && m.Term == n.BasicStatus().Term && (m.Index <= p.Match || m.RejectHint < p.Match)
+			isLate = isLate || id == val(m.From) && val(m.Term) == n.status().Term && (val(m.Index) <= p.Match || val(m.RejectHint) < p.Match)
 		})
 	}
 	return isLate
@@ -50,7 +49,7 @@ func (n *node) isLateRejection(m pb.Message) (isLate bool) {
 
 // mayCampaign makes the checks that the library omits before an election.
 func (n *node) mayCampaign() bool {
-	switch commit := n.BasicStatus().Commit; {
+	switch commit := n.status().Commit; {
 	case n.applied.index == commit:
 		return true
 	case n.applied.index < n.receivedSnapshot:

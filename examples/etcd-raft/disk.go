@@ -22,33 +22,31 @@ type disk struct {
 
 // record is one atomic change. Its line in the journal has a checksum, and each part in base64.
 type record struct {
-	state    pb.HardState
-	taken    pb.Snapshot // replaces the start of the log
-	received pb.Snapshot // replaces the whole log
-	entries  []pb.Entry
+	state    hardState
+	taken    raftSnapshot // replaces the start of the log
+	received raftSnapshot // replaces the whole log
+	entries  []logEntry
 }
 
-func toText(data []byte, err error) string { return base64.StdEncoding.EncodeToString(must(data, err)) }
-func fromText(text string) []byte          { return must(base64.StdEncoding.DecodeString(text)) }
-func checksum(text string) string          { return number(uint64(crc32.ChecksumIEEE([]byte(text)))) }
+func toText(data []byte) string   { return base64.StdEncoding.EncodeToString(data) }
+func fromText(text string) []byte { return must(base64.StdEncoding.DecodeString(text)) }
+func checksum(text string) string { return number(uint64(crc32.ChecksumIEEE([]byte(text)))) }
 
 func (r *record) encode() string {
-	parts := []string{toText(r.state.Marshal()), toText(r.taken.Marshal()), toText(r.received.Marshal())}
+	parts := []string{toText(marshal(r.state)), toText(marshal(r.taken)), toText(marshal(r.received))}
 	for _, entry := range r.entries {
-		parts = append(parts, toText(entry.Marshal()))
+		parts = append(parts, toText(marshal(entry)))
 	}
 	return strings.Join(parts, " ")
 }
 
 func decodeRecord(text string) (r record) {
 	parts := mapped(strings.Split(text, " "), fromText)
-	check(r.state.Unmarshal(parts[0]))
-	check(r.taken.Unmarshal(parts[1]))
-	check(r.received.Unmarshal(parts[2]))
+	r.state = unmarshal[pb.HardState](parts[0])
+	r.taken, r.received = unmarshal[pb.Snapshot](parts[1]), unmarshal[pb.Snapshot](parts[2])
 
-	r.entries = make([]pb.Entry, len(parts[3:]))
-	for i, part := range parts[3:] {
-		check(r.entries[i].Unmarshal(part))
+	for _, part := range parts[3:] {
+		r.entries = append(r.entries, unmarshal[pb.Entry](part))
 	}
 	return r
 }
@@ -79,8 +77,9 @@ func openDisk(path string) *disk {
 
 func (d *disk) remember(change record) {
 	if taken := change.taken; !raft.IsEmptySnap(taken) {
-		must(d.CreateSnapshot(taken.Metadata.Index, &taken.Metadata.ConfState, taken.Data))
-		check(d.Compact(taken.Metadata.Index))
+		members := val(taken.Metadata.ConfState)
+		must(d.CreateSnapshot(val(taken.Metadata.Index), &members, taken.Data))
+		check(d.Compact(val(taken.Metadata.Index)))
 	}
 	if !raft.IsEmptySnap(change.received) {
 		check(d.ApplySnapshot(change.received))
@@ -98,14 +97,14 @@ func (d *disk) save(change record, mustSync bool) {
 	}
 }
 
-func (d *disk) state() pb.HardState {
+func (d *disk) state() hardState {
 	state, _, err := d.InitialState()
 	check(err)
 	return state
 }
 
 // entriesAfter omits the entries that a snapshot has replaced.
-func (d *disk) entriesAfter(index uint64) []pb.Entry {
+func (d *disk) entriesAfter(index uint64) []logEntry {
 	first, last := must(d.FirstIndex()), must(d.LastIndex())
 	if first <= index {
 		first = index + 1

@@ -66,8 +66,9 @@ type node struct {
 	snapshotEntries  uint64 // between two snapshots
 	snapshotIndex    uint64 // of the last snapshot that was taken or applied
 	receivedSnapshot uint64 // index of the last snapshot that the library has accepted
+	sentSnapshots    []sentSnapshot
 
-	members        pb.ConfState
+	members        confState
 	membersAt      position  // of the entry or snapshot that contains them
 	changes        []*change // the requests that are not answered yet
 	refusedUntilMs uint64    // see mayPropose
@@ -105,6 +106,17 @@ func has[T comparable](items []T, wanted T) bool {
 	return false
 }
 
+// status is the library's BasicStatus, with the same types in all versions.
+type status struct {
+	raft.SoftState
+	ID, Term, Vote, Commit, LeadTransferee uint64
+}
+
+func (n *node) status() status {
+	s := n.BasicStatus()
+	return status{s.SoftState, s.ID, val(s.Term), val(s.Vote), val(s.Commit), s.LeadTransferee}
+}
+
 // draw lets the seed choose a value.
 func draw(values ...uint64) uint64 { return values[libraryRandom.Intn(len(values))] }
 
@@ -128,6 +140,7 @@ func (n *node) start(m message) {
 		electionTicks:   usualElectionTicks,
 		points:          pointsOf(m),
 		store:           newStore(),
+		members:         ref(pb.ConfState{}),
 		snapshotEntries: draw(1, 5, 20, 50, 1000),
 	}
 
@@ -191,8 +204,8 @@ func (n *node) serve(r request) {
 }
 
 // accepts tells whether the library can handle a message now. If not, the message is lost.
-func (n *node) accepts(m pb.Message) bool {
-	switch m.Type {
+func (n *node) accepts(m raftMessage) bool {
+	switch val(m.Type) {
 	case pb.MsgTimeoutNow:
 		return n.mayCampaign()
 	case pb.MsgAppResp:
@@ -206,18 +219,20 @@ func (n *node) accepts(m pb.Message) bool {
 }
 
 // step passes another node's message to the library.
-func (n *node) step(data []byte) {
-	var m pb.Message
-	check(m.Unmarshal(data))
+func (n *node) step(line message) {
+	m := unmarshal[pb.Message](fromText(line.word("data")))
 	if !n.accepts(m) {
 		return
 	}
+	if val(m.Type) == pb.MsgSnap {
+		n.confirmSnapshot(line)
+	}
 
-	before := n.BasicStatus()
+	before := n.status()
 	if before.RaftState != raft.StatePreCandidate {
 		n.preVotes = nil
-	} else if m.Type == pb.MsgPreVoteResp && !m.Reject {
-		n.preVotes = append(n.preVotes, m.From)
+	} else if val(m.Type) == pb.MsgPreVoteResp && !val(m.Reject) {
+		n.preVotes = append(n.preVotes, val(m.From))
 	}
 
 	// A removed node may reply, and a forwarded write may be dropped.
@@ -225,19 +240,19 @@ func (n *node) step(data []byte) {
 		check(err)
 	}
 
-	switch after := n.BasicStatus(); {
-	case m.Type == pb.MsgSnap && after.Commit > before.Commit:
+	switch after := n.status(); {
+	case val(m.Type) == pb.MsgSnap && after.Commit > before.Commit:
 		n.receivedSnapshot = after.Commit
-	case m.Type == pb.MsgTimeoutNow && after.Term > before.Term:
-		n.permission = permission{timeoutNow: m.From}
+	case val(m.Type) == pb.MsgTimeoutNow && after.Term > before.Term:
+		n.permission = permission{timeoutNow: val(m.From)}
 	default:
 		n.notePreVotes(before)
 	}
 }
 
 // notePreVotes keeps the pre-votes that have just won, for the report of the election.
-func (n *node) notePreVotes(before raft.BasicStatus) {
-	if before.RaftState == raft.StatePreCandidate && n.BasicStatus().Term > before.Term {
+func (n *node) notePreVotes(before status) {
+	if before.RaftState == raft.StatePreCandidate && n.status().Term > before.Term {
 		n.permission = permission{preVotes: n.preVotes}
 	}
 }
@@ -251,6 +266,7 @@ func (n *node) handle(m message) {
 
 	n.nowMs, n.points.isCalm = m.number("now_ms"), m.from("calm") != ""
 	n.catchUp()
+	n.failOverdueSnapshots()
 	switch kind {
 	case "read", "write", "cas":
 		n.serve(m.request())
@@ -258,7 +274,11 @@ func (n *node) handle(m message) {
 		ids := mapped(decode[[]string](m, "nodes"), idOf)
 		n.beginChange(m.request(), m.word("op"), ids)
 	case "tick":
-		n.tick(n.nowMs)
+		if n.nextTickMs <= n.nowMs { // or else only a snapshot is overdue
+			n.tick(n.nowMs)
+		}
+	case "snapshot_received":
+		n.finishSnapshot(m)
 	case "campaign":
 		n.campaign()
 	case "send_heartbeats":
@@ -270,9 +290,10 @@ func (n *node) handle(m message) {
 	case "finish":
 		n.finish(m.word("work"))
 	default:
-		n.step(fromText(m.word("data")))
+		n.step(m)
 	}
 	n.work()
+	n.reportProgress()
 }
 
 func main() {
@@ -287,7 +308,7 @@ func main() {
 	lines := bufio.NewScanner(directFile(syscall.Stdin))
 	for lines.Buffer(nil, math.MaxInt); lines.Scan(); {
 		n.handle(message(lines.Text()))
-		n.endTurn(n.wakeMs())
+		n.endTurn(n.earliestDeadline(n.wakeMs()))
 	}
 	check(lines.Err())
 }

@@ -19,31 +19,28 @@ type change struct {
 	isAnswered   bool
 }
 
-func isMember(c pb.ConfState, id uint64) bool { return has(c.Voters, id) || has(c.Learners, id) }
+func isMember(c confState, id uint64) bool { return has(c.Voters, id) || has(c.Learners, id) }
 
-func (n *node) isLeader() bool { return n.BasicStatus().RaftState == raft.StateLeader }
+func (n *node) isLeader() bool { return n.status().RaftState == raft.StateLeader }
 func (n *node) isJoint() bool  { return len(n.members.VotersOutgoing) > 0 }
 
-func decodeChange(entry pb.Entry) (c pb.ConfChangeV2) {
-	if entry.Type == pb.EntryConfChange {
-		var old pb.ConfChange
-		check(old.Unmarshal(entry.Data))
-		return old.AsV2()
+func decodeChange(entry logEntry) confChange {
+	if val(entry.Type) == pb.EntryConfChange {
+		return unmarshal[pb.ConfChange](entry.Data).AsV2()
 	}
-	check(c.Unmarshal(entry.Data))
-	return c
+	return unmarshal[pb.ConfChangeV2](entry.Data)
 }
 
-func changesIn(entries []pb.Entry) (changes []pb.ConfChangeV2) {
+func changesIn(entries []logEntry) (changes []confChange) {
 	for _, entry := range entries {
-		if entry.Type != pb.EntryNormal {
+		if val(entry.Type) != pb.EntryNormal {
 			changes = append(changes, decodeChange(entry))
 		}
 	}
 	return changes
 }
 
-func (n *node) unappliedChanges() []pb.ConfChangeV2 {
+func (n *node) unappliedChanges() []confChange {
 	return append(changesIn(n.disk.entriesAfter(n.applied.index)), changesIn(n.ready.Entries)...)
 }
 
@@ -51,7 +48,7 @@ func (n *node) unappliedChanges() []pb.ConfChangeV2 {
 func (n *node) isLeaving() bool {
 	for _, c := range n.unappliedChanges() {
 		for _, step := range c.Changes {
-			if step.NodeID == n.id && step.Type != pb.ConfChangeAddNode {
+			if nodeOf(step) == n.id && val(step.Type) != pb.ConfChangeAddNode {
 				return true
 			}
 		}
@@ -61,7 +58,7 @@ func (n *node) isLeaving() bool {
 
 // obstacle returns why the applied configuration may not be the final one, or "".
 func (n *node) obstacle() string {
-	switch status := n.BasicStatus(); {
+	switch status := n.status(); {
 	case !n.isLeader():
 		return "not-leader"
 	case n.applied.term != status.Term:
@@ -90,7 +87,7 @@ func (n *node) refusal(op string, id uint64) string {
 }
 
 // plan returns the remaining steps of an operation, and the number of voters after them.
-func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voters int) {
+func (n *node) plan(op string, ids []uint64) (steps []confStep, voters int) {
 	kind := pb.ConfChangeAddNode
 	if op == "remove" {
 		kind = pb.ConfChangeRemoveNode
@@ -106,13 +103,13 @@ func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voter
 			kind == pb.ConfChangeAddLearnerNode && has(n.members.Learners, id) ||
 			kind == pb.ConfChangeRemoveNode && !isMember(n.members, id)
 		if !isDone {
-			steps = append(steps, pb.ConfChangeSingle{Type: kind, NodeID: id})
+			steps = append(steps, newStep(kind, id))
 		}
 	}
 
 	for _, id := range n.members.Voters {
 		if !has(ids, id) && op == "voters" {
-			steps = append(steps, pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode, NodeID: id})
+			steps = append(steps, newStep(pb.ConfChangeRemoveNode, id))
 		} else if !has(ids, id) {
 			voters++
 		}
@@ -136,7 +133,7 @@ func (n *node) mistakeIn(op string, ids []uint64) string {
 
 // beginChange does not look for other changes, because the library must refuse those that overlap.
 func (n *node) beginChange(r request, op string, ids []uint64) {
-	status := n.BasicStatus()
+	status := n.status()
 	c := &change{request: r, op: op, ids: ids, term: status.Term, commit: status.Commit, deadlineMs: n.nowMs + patienceMs}
 
 	switch reason := n.mistakeIn(op, ids); {
@@ -166,9 +163,9 @@ func (n *node) endChange(c *change, reason string) {
 
 // propose is like ProposeConfChange, but returns false if the library refuses the change. It does that
 // without an error, by replacing the entry with an empty one.
-func (n *node) propose(next pb.ConfChangeV2) bool {
-	entries := []pb.Entry{{Type: pb.EntryConfChangeV2, Data: must(next.Marshal())}}
-	isAccepted := n.Step(pb.Message{Type: pb.MsgProp, Entries: entries}) == nil && entries[0].Type != pb.EntryNormal
+func (n *node) propose(next confChange) bool {
+	entries := []logEntry{ref(pb.Entry{Type: ref(pb.EntryConfChangeV2), Data: marshal(next)})}
+	isAccepted := n.Step(ref(pb.Message{Type: ref(pb.MsgProp), Entries: entries})) == nil && val(entries[0].Type) != pb.EntryNormal
 	if !isAccepted {
 		n.refusedUntilMs = n.nowMs + n.tickMs
 	}
@@ -181,21 +178,22 @@ func (n *node) mayPropose() bool {
 }
 
 // nextEntry adds new nodes as learners, and lets future voters catch up. Then it makes all steps at once.
-func (n *node) nextEntry(c *change, steps []pb.ConfChangeSingle) (next pb.ConfChangeV2, mustWait bool) {
+func (n *node) nextEntry(c *change, steps []confStep) (next confChange, mustWait bool) {
+	next = ref(pb.ConfChangeV2{})
 	for _, step := range steps {
-		id := step.NodeID
+		id := nodeOf(step)
 		if !isMember(n.members, id) {
-			next.Changes = []pb.ConfChangeSingle{{Type: pb.ConfChangeAddLearnerNode, NodeID: id}}
+			next.Changes = []confStep{newStep(pb.ConfChangeAddLearnerNode, id)}
 			return next, false
 		}
-		if step.Type == pb.ConfChangeAddNode && n.Status().Progress[id].Match < c.commit {
+		if val(step.Type) == pb.ConfChangeAddNode && n.Status().Progress[id].Match < c.commit {
 			return next, true
 		}
 	}
 
 	next.Changes = steps
 	if len(next.Changes) > 1 && !n.buggifyAlways("auto-leave") {
-		next.Transition = pb.ConfChangeTransitionJointExplicit
+		next.Transition = ref(pb.ConfChangeTransitionJointExplicit)
 	}
 	return next, false
 }
@@ -234,7 +232,7 @@ func (n *node) advanceMembers(c *change) {
 }
 
 func (n *node) advanceRequest(c *change) {
-	switch status := n.BasicStatus(); {
+	switch status := n.status(); {
 	case c.op == "transfer" && status.Lead == c.ids[0]:
 		n.endChange(c, "")
 	case c.op == "transfer" && n.nowMs > c.deadlineMs:
@@ -258,15 +256,15 @@ func (n *node) advanceChanges() {
 	}
 	n.changes = open
 
-	if n.isJoint() && !n.members.AutoLeave && n.obstacle() == "" && n.mayPropose() {
-		n.propose(pb.ConfChangeV2{})
+	if n.isJoint() && !val(n.members.AutoLeave) && n.obstacle() == "" && n.mayPropose() {
+		n.propose(ref(pb.ConfChangeV2{}))
 	}
 	n.handOverIfRemoved()
 }
 
-func (n *node) applyChange(entry pb.Entry) {
+func (n *node) applyChange(entry logEntry) {
 	before := len(n.members.Voters) + len(n.members.Learners) + len(n.members.LearnersNext)
-	n.members = *n.ApplyConfChange(decodeChange(entry))
+	n.members = ref(*n.ApplyConfChange(decodeChange(entry)))
 	n.membersAt = n.applied
 
 	// A node ignores a snapshot in which it is not a member.

@@ -1,4 +1,4 @@
-//go:build !raft36
+//go:build !raft36 && !raft37
 
 package main
 

@@ -1,4 +1,4 @@
-//go:build raft36
+//go:build raft36 || raft37
 
 package main
 
@@ -7,7 +7,7 @@ import (
 	"math/rand"
 )
 
-// Version 3.6 draws its election timeouts from crypto/rand, so this generator replaces the system's.
+// Since version 3.6, the library draws its election timeouts from crypto/rand, so this generator replaces the system's.
 var libraryRandom = rand.New(rand.NewSource(1))
 
 func init() { cryptorand.Reader = libraryRandom }

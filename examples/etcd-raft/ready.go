@@ -30,7 +30,9 @@ func (n *node) work() {
 
 func (n *node) saveAndSend() {
 	ready, hasSnapshot := &n.ready, !raft.IsEmptySnap(n.ready.Snapshot)
-	change := record{state: n.readyView.HardState, received: ready.Snapshot, entries: ready.Entries}
+	view := &n.readyView
+	state := ref(pb.HardState{Term: ref(view.Term), Vote: ref(view.Vote), Commit: ref(view.Commit)})
+	change := record{state: state, received: ready.Snapshot, entries: ready.Entries}
 	n.disk.save(change, ready.MustSync || hasSnapshot)
 
 	n.endReport()
@@ -47,22 +49,6 @@ func (n *node) saveAndSend() {
 		n.begin("apply", n.applyAndAdvance)
 	} else {
 		n.advance()
-	}
-}
-
-// transmit sends a message, and tells the library what a transport would know of its fate.
-func (n *node) transmit(m pb.Message) {
-	status := raft.SnapshotFinish // if it is lost later, the follower rejects the next append
-	if n.buggify("failed-send") {
-		status = raft.SnapshotFailure
-		n.ReportUnreachable(m.To)
-	} else {
-		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term), kindMember(m),
-			`,"data":"`, toText(m.Marshal()), `"`)
-	}
-
-	if m.Type == pb.MsgSnap {
-		n.ReportSnapshot(m.To, status)
 	}
 }
 
@@ -87,16 +73,16 @@ func (n *node) advance() {
 	}
 
 	// Since version 3.6, a node gets its own pre-vote here, so this call can start an election.
-	before := n.BasicStatus()
+	before := n.status()
 	n.Advance(n.ready)
 	n.notePreVotes(before)
 	n.ready, n.isBusy = raft.Ready{}, false
 }
 
-func (n *node) apply(entry pb.Entry) {
-	n.applied = position{entry.Index, entry.Term}
+func (n *node) apply(entry logEntry) {
+	n.applied = position{val(entry.Index), val(entry.Term)}
 
-	if entry.Type != pb.EntryNormal {
+	if val(entry.Type) != pb.EntryNormal {
 		n.applyChange(entry)
 	} else if len(entry.Data) > 0 {
 		r := decodeRequest(entry.Data)
@@ -106,12 +92,12 @@ func (n *node) apply(entry pb.Entry) {
 	}
 }
 
-func (n *node) restore(snapshot pb.Snapshot) {
+func (n *node) restore(snapshot raftSnapshot) {
 	if raft.IsEmptySnap(snapshot) {
 		return
 	}
 
-	n.applied, n.snapshotIndex = endOf(snapshot), snapshot.Metadata.Index
+	n.applied, n.snapshotIndex = endOf(snapshot), val(snapshot.Metadata.Index)
 	n.members, n.membersAt = snapshot.Metadata.ConfState, n.applied
 	n.store = store{}
 	check(json.Unmarshal(snapshot.Data, &n.store))
@@ -126,11 +112,11 @@ func (n *node) takeSnapshot() {
 	}
 
 	n.snapshotIndex = n.applied.index
-	snapshot := pb.Snapshot{Data: must(json.Marshal(n.store)), Metadata: pb.SnapshotMetadata{
-		ConfState: n.members, Index: n.applied.index, Term: n.applied.term}}
+	snapshot := ref(pb.Snapshot{Data: must(json.Marshal(n.store)), Metadata: ref(pb.SnapshotMetadata{
+		ConfState: n.members, Index: ref(n.applied.index), Term: ref(n.applied.term)})})
 
 	n.begin("snapshot", func() {
-		if snapshot.Metadata.Index < must(n.disk.FirstIndex()) { // a leader has sent a newer one
+		if val(snapshot.Metadata.Index) < must(n.disk.FirstIndex()) { // a leader has sent a newer one
 			return
 		}
 		n.disk.save(record{state: n.disk.state(), taken: snapshot}, true)

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
 	"go.etcd.io/etcd/raft/tracker"
 )
 
@@ -14,8 +13,8 @@ var roles = map[raft.StateType]string{raft.StateFollower: "follower", raft.State
 // position identifies an entry.
 type position struct{ index, term uint64 }
 
-func endOf(s pb.Snapshot) position { return position{s.Metadata.Index, s.Metadata.Term} }
-func (p position) pair() string    { return list(number(p.index), number(p.term)) }
+func endOf(s raftSnapshot) position { return position{val(s.Metadata.Index), val(s.Metadata.Term)} }
+func (p position) pair() string     { return list(number(p.index), number(p.term)) }
 
 // permission is what has allowed the node to start an election.
 type permission struct {
@@ -26,9 +25,9 @@ type permission struct {
 // view is the library's state when it returns a Ready. The node reports it after the write, when the
 // library may already be in another state.
 type view struct {
-	raft.BasicStatus
+	status
 	permission
-	members   pb.ConfState
+	members   confState
 	membersAt position
 	followers []follower
 }
@@ -37,7 +36,7 @@ type view struct {
 type follower struct{ id, match, next uint64 }
 
 func (n *node) view() view {
-	v := view{n.BasicStatus(), n.permission, n.members, n.membersAt, nil}
+	v := view{n.status(), n.permission, n.members, n.membersAt, nil}
 	if v.RaftState == raft.StateLeader {
 		n.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
 			if id != v.ID {
@@ -57,6 +56,24 @@ func (n *node) reportIndexes(name string, now, before []follower, index func(fol
 	if !isSame {
 		pairs := mapped(now, func(f follower) string { return `"n` + number(f.id) + `":` + number(index(f)) })
 		n.report(name, "{"+strings.Join(pairs, ",")+"}")
+	}
+}
+
+func (n *node) reportFollowers(now, before []follower) {
+	n.reportIndexes("match_index", now, before, func(f follower) uint64 { return f.match })
+	n.reportIndexes("next_index", now, before, func(f follower) uint64 { return f.next })
+}
+
+// reportProgress is needed because a reply can change a leader's indexes without causing a Ready.
+func (n *node) reportProgress() {
+	if n.reported.RaftState != raft.StateLeader {
+		return
+	}
+
+	if now := n.view(); now.RaftState == raft.StateLeader && now.Term == n.reported.Term {
+		n.endReport()
+		n.reportFollowers(now.followers, n.reported.followers)
+		n.reported.followers, n.readyView.followers = now.followers, now.followers
 	}
 }
 
@@ -83,8 +100,7 @@ func (n *node) reportView(now view) {
 	if now.Term != before.Term {
 		before.followers = nil
 	}
-	n.reportIndexes("match_index", now.followers, before.followers, func(f follower) uint64 { return f.match })
-	n.reportIndexes("next_index", now.followers, before.followers, func(f follower) uint64 { return f.next })
+	n.reportFollowers(now.followers, before.followers)
 
 	if members := now.members; isFirst || now.membersAt != before.membersAt {
 		n.report("configuration", now.membersAt.pair())
@@ -100,18 +116,18 @@ func (n *node) reportApplied() {
 	n.report("state_hash", list(index, number(n.store.hash>>2))) // numbers are below 2^62
 }
 
-func (n *node) reportSnapshot(snapshot pb.Snapshot) {
+func (n *node) reportSnapshot(snapshot raftSnapshot) {
 	n.report("snapshot", endOf(snapshot).pair())
-	n.report("first", number(snapshot.Metadata.Index+1))
+	n.report("first", number(val(snapshot.Metadata.Index)+1))
 }
 
 // reportLog reports the snapshot and the entries that the node has just saved or loaded.
-func (n *node) reportLog(snapshot pb.Snapshot, entries []pb.Entry) {
+func (n *node) reportLog(snapshot raftSnapshot, entries []logEntry) {
 	if !raft.IsEmptySnap(snapshot) {
 		n.reportSnapshot(snapshot)
 	}
 	n.report("last", number(must(n.disk.LastIndex())))
-	n.report("entries", list(mapped(entries, func(e pb.Entry) string {
-		return list(number(e.Index), number(e.Term), describe(e))
+	n.report("entries", list(mapped(entries, func(e logEntry) string {
+		return list(number(val(e.Index)), number(val(e.Term)), describe(e))
 	})...))
 }

@@ -60,7 +60,7 @@ func (n *node) campaign() {
 		return
 	}
 
-	before := n.BasicStatus()
+	before := n.status()
 	*(*int)(unsafe.Pointer(n.timers.sinceReset.UnsafeAddr())) = int(n.timers.electionTimeout.Int())
 	n.Tick()
 	n.preVotes = nil
@@ -90,14 +90,34 @@ var kinds = map[pb.MessageType][2]string{
 	pb.MsgReadIndexResp: {"ReadIndex-granted"},
 }
 
-// kindMember returns the member that states a message's kind, after a comma, or "".
-func kindMember(m pb.Message) string {
-	kind := kinds[m.Type][0]
-	if m.Reject {
-		kind = kinds[m.Type][1]
+// kindMembers returns the members that state a message's kind and its summary, each after a comma, or "".
+func kindMembers(m raftMessage) string {
+	kind := kinds[val(m.Type)][0]
+	if val(m.Reject) {
+		kind = kinds[val(m.Type)][1]
 	}
 	if kind == "" {
 		return ""
 	}
-	return `,"ringside_kind":"` + kind + `"`
+	return `,"ringside_kind":"` + kind + `","ringside_summary":"` + summaryOf(m) + `"`
+}
+
+// summaryOf returns "" if the message's type says enough.
+func summaryOf(m raftMessage) string {
+	index, count := val(m.Index), uint64(len(m.Entries))
+	switch kind := val(m.Type); {
+	case kind == pb.MsgApp && count == 0:
+		return "after " + number(index) + ", commit " + number(val(m.Commit))
+	case kind == pb.MsgApp:
+		return number(index+1) + ".." + number(index+count) + ", commit " + number(val(m.Commit))
+	case kind == pb.MsgAppResp && val(m.Reject):
+		return "at " + number(index) + ", hint " + number(val(m.RejectHint))
+	case kind == pb.MsgAppResp:
+		return "up to " + number(index)
+	case kind == pb.MsgHeartbeat || kind == pb.MsgHeartbeatResp:
+		return "heartbeat"
+	case kind == pb.MsgSnap:
+		return "up to " + number(val(m.Snapshot.Metadata.Index))
+	}
+	return ""
 }

@@ -106,8 +106,8 @@ func (s *store) executeOnce(r request) string {
 }
 
 // describe returns an entry's command in Ringside's words, such as "put x 1", as a JSON string.
-func describe(entry pb.Entry) string {
-	if entry.Type != pb.EntryNormal {
+func describe(entry logEntry) string {
+	if val(entry.Type) != pb.EntryNormal {
 		return fmt.Sprintf(`"configuration %x"`, entry.Data)
 	}
 	if len(entry.Data) == 0 {

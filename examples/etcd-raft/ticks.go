@@ -4,6 +4,7 @@ package main
 // up for them before its next input.
 
 import (
+	"log"
 	"reflect"
 
 	"go.etcd.io/etcd/raft"
@@ -13,8 +14,17 @@ import (
 type timers struct{ sinceHeartbeat, sinceReset, electionTimeout reflect.Value }
 
 func timersOf(n *raft.RawNode) timers {
-	field := reflect.ValueOf(n).Elem().FieldByName("raft").Elem().FieldByName
-	return timers{field("heartbeatElapsed"), field("electionElapsed"), field("randomizedElectionTimeout")}
+	r := privateField(reflect.ValueOf(n), "raft")
+	return timers{privateField(r, "heartbeatElapsed"), privateField(r, "electionElapsed"),
+		privateField(r, "randomizedElectionTimeout")}
+}
+
+func privateField(pointer reflect.Value, name string) reflect.Value {
+	field := pointer.Elem().FieldByName(name)
+	if !field.IsValid() {
+		log.Fatalf("the adapter needs the field %s of %v, which this version of the library lacks", name, pointer.Type().Elem())
+	}
+	return field
 }
 
 // wakeMs returns the time of the first tick at which a timer expires.

@@ -18,13 +18,14 @@ const timeout = 250 * time.Millisecond // the library's timers expire after up t
 var errBuggify = errors.New("buggify fails this call")
 
 type adapter struct {
-	node      *ringside.Node
-	raft      *raft.Raft
-	storage   *storage
-	transport *transport
-	names     map[string]string // of the nodes, by their addresses
-	commit    uint64            // the highest index that the node has known to be committed
-	leader    string            // the last one that the node has known
+	node        *ringside.Node
+	raft        *raft.Raft
+	storage     *storage
+	names       map[string]string // of the nodes, by their addresses
+	commit      uint64            // the highest index that the node has known to be committed
+	leader      string            // the last one that the node has known
+	preVotes    bool              // the library asks for them before an election
+	restingTerm uint64            // the last one in which the node did not stand
 }
 
 func main() {
@@ -53,7 +54,7 @@ func start(node *ringside.Node) ringside.Adapter {
 		configureForPlan(config, node.Settings)
 	}
 
-	node.KindOf = kindOf
+	node.KindOf, node.SummaryOf = kindOf, summaryOf
 	storage := openStorage(node)
 	tcp := must(raft.NewTCPTransport(string(address(node.Name)), nil, rand.Intn(4), 2*config.ElectionTimeout, os.Stderr))
 	transport := &transport{NetworkTransport: tcp, checksQuorum: node.Settings == nil || node.Settings.CheckQuorum}
@@ -69,7 +70,7 @@ func start(node *ringside.Node) ringside.Adapter {
 	}
 
 	r := must(raft.NewRaft(config, &machine{node: node}, storage, storage, snapshots, transport))
-	a := &adapter{node: node, raft: r, storage: storage, transport: transport, names: names}
+	a := &adapter{node: node, raft: r, storage: storage, names: names, preVotes: usesPreVote(config)}
 	r.RegisterObserver(raft.NewObserver(nil, false, a.rememberLeader))
 	return a
 }

@@ -2,10 +2,13 @@ package main
 
 import (
 	"strings"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 	"ringside"
 )
+
+const leaderField = "leaderAddr|leader" // renamed in version 1.3.7
 
 // State reports the term, the vote and the log as they are stored, and the rest as it is in memory.
 func (a *adapter) State() ringside.Body {
@@ -13,10 +16,7 @@ func (a *adapter) State() ringside.Body {
 	if a.storage.vote.term == term {
 		votedFor = a.names[a.storage.vote.candidate]
 	}
-	role := strings.ToLower(a.raft.State().String())
-	if role == "candidate" && votedFor != a.node.Name { // it has not stored its new term and its vote yet
-		role = "follower"
-	}
+	role := a.role(term, votedFor)
 
 	// A leader's replication goroutines commit entries before its main goroutine learns of it.
 	for _, field := range []string{"commitIndex", "lastSnapshotIndex", "leaderState.commitment.commitIndex"} {
@@ -38,12 +38,11 @@ func (a *adapter) State() ringside.Body {
 	state["leader"] = ""
 	if role == "leader" {
 		state["leader"] = a.node.Name
-	} else if leader := a.names[string(ringside.Peek[raft.ServerAddress](a.raft, "leader"))]; leader != a.node.Name {
+	} else if leader := a.names[string(ringside.Peek[raft.ServerAddress](a.raft, leaderField))]; leader != a.node.Name {
 		state["leader"] = leader
 	}
 
-	isTransfer := ringside.Peek[any](a.raft, "candidateFromLeadershipTransfer") == true && !a.transport.isCampaign(term)
-	if role == "candidate" && a.leader != "" && isTransfer {
+	if role == "candidate" && a.leader != "" && a.isTransferTarget() {
 		state["timeout_now"] = a.leader // the request does not name its sender
 	}
 	if role == "leader" {
@@ -58,6 +57,29 @@ func (a *adapter) State() ringside.Body {
 		state["match_index"] = match
 	}
 	return state
+}
+
+// role counts a node as a candidate only once it has stored a new term and its own vote.
+func (a *adapter) role(term uint64, votedFor string) string {
+	switch state := a.raft.State(); {
+	case state != raft.Candidate:
+		a.restingTerm = term
+		return strings.ToLower(state.String())
+	case term > a.restingTerm && votedFor == a.node.Name:
+		return "candidate"
+	case a.preVotes && !a.isTransferTarget():
+		return "pre-candidate"
+	}
+	return "follower"
+}
+
+// isTransferTarget reads a flag that is a bool in old versions, and an atomic.Bool in later ones.
+func (a *adapter) isTransferTarget() bool {
+	const name = "candidateFromLeadershipTransfer"
+	if flag, isAtomic := ringside.Field(a.raft, name).(*atomic.Bool); isAtomic {
+		return flag.Load()
+	}
+	return ringside.Peek[bool](a.raft, name)
 }
 
 // rememberLeader is needed because the library forgets its leader before it starts an election.

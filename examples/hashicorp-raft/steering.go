@@ -4,11 +4,12 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"math"
 	"reflect"
+	"sync"
 	"sync/atomic"
 	"time"
-	"unsafe"
 
 	"github.com/hashicorp/raft"
 	"ringside"
@@ -27,8 +28,10 @@ func adopt(s *ringside.Settings) ringside.Body {
 	s.ElectionMaxMs, s.HeartbeatMs = 2*s.ElectionMinMs, s.ElectionMinMs/10
 
 	// A leader without a majority always steps down, unless its timer is stopped.
-	s.CheckQuorum = s.CheckQuorum || s.ElectionMinMs < stoppedMs
-	s.PreVote, s.Reads, s.Noop = false, "log", true
+	// And a node that has a leader always refuses a pre-vote.
+	s.PreVote = s.PreVote && usesPreVote(raft.DefaultConfig())
+	s.CheckQuorum = s.CheckQuorum || s.PreVote || s.ElectionMinMs < stoppedMs
+	s.Reads, s.Noop = "log", true
 	return ringside.Body{"campaign": true, "send_heartbeats": true}
 }
 
@@ -37,6 +40,9 @@ func configureForPlan(config *raft.Config, s *ringside.Settings) {
 	election := time.Duration(s.ElectionMinMs) * time.Millisecond
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = election, election, election
 	config.CommitTimeout = election / 10
+	if usesPreVote(config) {
+		preVoteSwitch(config).SetBool(!s.PreVote)
+	}
 
 	config.SnapshotThreshold, config.TrailingLogs, config.MaxAppendEntries = math.MaxUint32, 0, 64
 	if s.LogLimit != 0 {
@@ -44,41 +50,53 @@ func configureForPlan(config *raft.Config, s *ringside.Settings) {
 	}
 }
 
-// A transport decides which vote requests say that a leader has handed over. Only those are granted by a node
-// that has a leader.
+// preVoteSwitch returns Config.PreVoteDisabled, which is invalid before version 1.7.
+func preVoteSwitch(config *raft.Config) reflect.Value {
+	return reflect.ValueOf(config).Elem().FieldByName("PreVoteDisabled")
+}
+
+func usesPreVote(config *raft.Config) bool {
+	return preVoteSwitch(config).IsValid() && !preVoteSwitch(config).Bool()
+}
+
+// Without check-quorum, a transport says in each vote request that a leader has handed over. Only such a request is
+// granted by a node that has a leader.
 type transport struct {
 	*raft.NetworkTransport
 	checksQuorum bool
-	campaignTerm uint64 // of the last election that `timeout` has started; atomic
 }
-
-func (t *transport) isCampaign(term uint64) bool { return term == atomic.LoadUint64(&t.campaignTerm) }
 
 func (t *transport) RequestVote(to id, at raft.ServerAddress, request *raft.RequestVoteRequest,
 	reply *raft.RequestVoteResponse) error {
 	sent := *request
-	sent.LeadershipTransfer = !t.checksQuorum || request.LeadershipTransfer && !t.isCampaign(request.Term)
+	sent.LeadershipTransfer = request.LeadershipTransfer || !t.checksQuorum
 	return t.NetworkTransport.RequestVote(to, at, &sent, reply)
 }
 
-// campaign starts an election with TimeoutNow, because the library's timer is a local variable. So it repeats the
-// timer's check of the vote, and plans cannot test that check.
+// campaign does what the library does at a timeout, because its timer is a local variable. So it repeats the timer's
+// check of the vote, and plans cannot test that check.
 func (a *adapter) campaign() {
 	servers := ringside.Peek[[]raft.Server](a.raft, "configurations.latest.Servers")
 	if isVoter, _ := find(raft.Configuration{Servers: servers}, a.node.Name); !isVoter {
 		return
 	}
 
-	// A candidate would ignore TimeoutNow. Any call wakes the library, so that it notices the new role.
-	role := (*uint32)(unsafe.Pointer(reflect.ValueOf(a.raft).Elem().FieldByName("state").UnsafeAddr()))
-	if atomic.CompareAndSwapUint32(role, uint32(raft.Candidate), uint32(raft.Follower)) {
+	a.changeRole(raft.Candidate, raft.Follower)
+
+	lock := ringside.Field(a.raft, "leaderLock").(sync.Locker)
+	lock.Lock()
+	*ringside.Field(a.raft, leaderField).(*raft.ServerAddress) = ""
+	lock.Unlock()
+
+	a.changeRole(raft.Follower, raft.Candidate)
+}
+
+// changeRole makes a call that wakes the library, so that it notices the new role.
+func (a *adapter) changeRole(from, to raft.RaftState) {
+	role := (*uint32)(ringside.Field(a.raft, "state").(*raft.RaftState))
+	if atomic.CompareAndSwapUint32(role, uint32(from), uint32(to)) {
 		_ = a.raft.VerifyLeader().Error()
 	}
-
-	atomic.StoreUint64(&a.transport.campaignTerm, a.peek("currentTerm")+1)
-	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	requests := ringside.Peek[chan raft.RPC](a.transport.NetworkTransport, "consumeCh")
-	requests <- raft.RPC{Command: request, RespChan: make(chan raft.RPCResponse, 1)}
 }
 
 // sendHeartbeats wakes both goroutines of each follower. Only the second one sends entries and the commit index.
@@ -100,7 +118,7 @@ func (a *adapter) sendHeartbeats() {
 }
 
 // requestKinds is in the order of the byte that precedes each request.
-var requestKinds = []string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow"}
+var requestKinds = []string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow", "PreVote"}
 
 // kindOf finds a reply's result in its MessagePack, in which 0xc2 is false and 0xc3 is true.
 func kindOf(data []byte, request string) string {
@@ -116,4 +134,55 @@ func kindOf(data []byte, request string) string {
 		return request + "-granted"
 	}
 	return request + "-reply"
+}
+
+// numberAfter returns the number that follows a key in MessagePack, or the length of a list.
+func numberAfter(data []byte, key string) (number uint64) {
+	_, value, _ := bytes.Cut(data, []byte(key))
+	if len(value) == 0 {
+		return 0
+	}
+
+	switch first := value[0]; {
+	case first < 0x80:
+		return uint64(first)
+	case first>>4 == 0x9:
+		return uint64(first & 0xf)
+	}
+
+	size := map[byte]int{0xcc: 1, 0xcd: 2, 0xce: 4, 0xcf: 8, 0xdc: 2, 0xdd: 4}[value[0]]
+	for i := 1; i <= size && i < len(value); i++ {
+		number = number<<8 | uint64(value[i])
+	}
+	return number
+}
+
+func summaryOf(data []byte, kind string) string {
+	switch kind {
+	case "TimeoutNow", "TimeoutNow-reply": // they have no term
+		return ""
+	case "AppendEntries-granted", "AppendEntries-refused":
+		return fmt.Sprint("last ", numberAfter(data, "LastLog"))
+	case "InstallSnapshot":
+		return fmt.Sprint("up to ", numberAfter(data, "LastLogIndex"))
+	case "AppendEntries":
+		return summaryOfAppend(data)
+	}
+	return fmt.Sprint("term ", numberAfter(data, "\xa4Term"))
+}
+
+func summaryOfAppend(data []byte) string {
+	if !bytes.Contains(data, []byte("PrevLogEntry")) { // it follows the entries, in a later write
+		return ""
+	}
+
+	previous, count := numberAfter(data, "PrevLogEntry"), numberAfter(data, "Entries")
+	commit := numberAfter(data, "LeaderCommitIndex")
+	switch {
+	case count > 0:
+		return fmt.Sprintf("%d..%d, commit %d", previous+1, previous+count, commit)
+	case previous == 0 && commit == 0:
+		return "heartbeat"
+	}
+	return fmt.Sprintf("after %d, commit %d", previous, commit)
 }

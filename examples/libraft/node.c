@@ -121,6 +121,31 @@ static const char *kind_of(const struct raft_message *message)
     }
 }
 
+/* Return a static text with a message's indexes, or NULL. */
+static const char *summary_of(const struct raft_message *message)
+{
+    static char text[80];
+    const struct raft_append_entries *append = &message->append_entries;
+    const struct raft_append_entries_result *result = &message->append_entries_result;
+    int type = (int)message->type;
+
+    if (type == APPEND_ENTRIES && append->n_entries == 0)
+        snprintf(text, sizeof(text), "after %llu, commit %llu", append->prev_log_index,
+                 append->leader_commit);
+    else if (type == APPEND_ENTRIES)
+        snprintf(text, sizeof(text), "%llu..%llu, commit %llu", append->prev_log_index + 1,
+                 append->prev_log_index + append->n_entries, append->leader_commit);
+    else if (type == APPEND_RESULT && result->rejected != 0)
+        snprintf(text, sizeof(text), "at %llu, last %llu", result->rejected,
+                 result->last_log_index);
+    else if (type == APPEND_RESULT)
+        snprintf(text, sizeof(text), "last %llu", result->last_log_index);
+    else if (type == INSTALL_SNAPSHOT)
+        snprintf(text, sizeof(text), "up to %llu", message->install_snapshot.last_index);
+    else return NULL;
+    return text;
+}
+
 /* ---- 2. Time and messages ---- */
 
 /* The library takes the time 0 to be long ago, so the clock starts later than any timer lasts. */
@@ -204,8 +229,8 @@ static int io_send(struct raft_io *self, struct raft_io_send *request,
     struct rs_buffer bytes = encode(message);
     bool fails = rs_buggify("failed-send");
     if (!fails)
-        rs_send_kind((int)message->server_id, types[message->type - 1], kind_of(message), term,
-                     bytes.data, bytes.size);
+        rs_send_summary((int)message->server_id, types[message->type - 1], kind_of(message),
+                        summary_of(message), term, bytes.data, bytes.size);
     free(bytes.data);
 
     request->cb = done;

@@ -32,6 +32,20 @@ def kind_of(message):
     return {"request_vote": "RequestVote", "response_vote": "RequestVote-granted"}.get(message["type"])
 
 
+def summary_of(message: dict) -> str:
+    if message["type"] == "next_node_idx":
+        return f"next {message['next_node_idx']}"
+    if not message.get("entries"):
+        return f"commit {message['commit_index']}" if "commit_index" in message else ""
+    return f"{message['entries'][0][1]}..{message['entries'][-1][1]}, commit {message['commit_index']}"
+
+
+def private(store: SyncObj, name: str):
+    if not hasattr(store, "_SyncObj__" + name):
+        sys.exit(f"the adapter needs the field __{name} of SyncObj, which this version of the library lacks")
+    return getattr(store, "_SyncObj__" + name)
+
+
 class Store(SyncObj):
     """The state machine. Reads also go through the log, because local reads may be stale."""
 
@@ -112,7 +126,7 @@ class Adapter(Transport):
     def send(self, node, message):
         body = {name: message[name] for name in ("type", "term") if name in message}
         body["data"] = base64.b64encode(pickle.dumps(message)).decode()
-        body["ringside_kind"] = kind_of(message)
+        body["ringside_kind"], body["ringside_summary"] = kind_of(message), summary_of(message)
         self.messages.append((name_of(node.id), body))
 
         # While its snapshot is not ready, a leader sends empty chunks until the clock has advanced.
@@ -138,16 +152,16 @@ class Adapter(Transport):
             return
 
         store, leader = self.store, self.store._getLeader()
-        (_, base_index, base_term), *log = store._SyncObj__raftLog[:]
+        (_, base_index, base_term), *log = private(store, "raftLog")[:]
         state = {"type": "state", "term": store.raftCurrentTerm,
-                 "role": ROLES[store._SyncObj__raftState], "leader": leader and name_of(leader.id),
-                 "voted_for": name_of(store._SyncObj__votedForNodeId),
+                 "role": ROLES[private(store, "raftState")], "leader": leader and name_of(leader.id),
+                 "voted_for": name_of(private(store, "votedForNodeId")),
                  "commit": store.raftCommitIndex, "applied": store.raftLastApplied,
                  "snapshot": [base_index, base_term],
                  "first": base_index + 1, "last": base_index + len(log)}
         if store._isLeader():
-            state.update(match_index=by_name(store._SyncObj__raftMatchIndex),
-                         next_index=by_name(store._SyncObj__raftNextIndex))
+            state.update(match_index=by_name(private(store, "raftMatchIndex")),
+                         next_index=by_name(private(store, "raftNextIndex")))
 
         is_extended = log[:len(self.reported_log)] == self.reported_log
         new = log[len(self.reported_log):] if is_extended else log

@@ -34,6 +34,8 @@ type Node struct {
 	// KindOf may return the kind of the bytes that one turn has written to a connection, such as "AppendEntries", or
 	// "" if they are no such RPC. request is the kind of the last request that has arrived on that connection, or "".
 	KindOf func(data []byte, request string) string
+	// SummaryOf may then return a few words about the same bytes, such as "5..7, commit 4", or "".
+	SummaryOf func(data []byte, kind string) string
 
 	conn    *Conn
 	group   sched.Group

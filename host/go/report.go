@@ -227,6 +227,25 @@ func (l *Log) checkGap(state Body) bool {
 // Peek reads a field, even an unexported one: Peek[uint64](raft, "log.committed"). It returns zero if a pointer
 // on the way is nil. Adapter.State needs no lock for this, because no other goroutine runs meanwhile.
 func Peek[T any](pointer any, path string) (result T) {
+	address := Field(pointer, path)
+	if exact, isExact := address.(*T); isExact {
+		return *exact
+	}
+	if address == nil {
+		return result
+	}
+
+	value, wanted := reflect.ValueOf(address).Elem(), reflect.TypeOf((*T)(nil)).Elem()
+	if !value.CanConvert(wanted) {
+		ExitOn(fmt.Errorf("the adapter reads the field %s as %v, but this version of the library has %v", path, wanted, value.Type()))
+	}
+	result, _ = value.Convert(wanted).Interface().(T)
+	return result
+}
+
+// Field returns a pointer to the field that Peek would read, or nil. If the library has renamed a field, give both
+// names: "leaderAddr|leader". If there is no such field, the node ends with a line that says so.
+func Field(pointer any, path string) any {
 	value := reflect.ValueOf(pointer)
 	for name := ""; path != ""; {
 		name, path, _ = strings.Cut(path, ".")
@@ -234,33 +253,34 @@ func Peek[T any](pointer any, path string) (result T) {
 			value = value.Elem()
 		}
 		if !value.IsValid() {
-			return result
+			return nil
 		}
 		value = value.FieldByIndex(field{value.Type(), name}.indexes())
 	}
-
-	address, wanted := unsafe.Pointer(value.UnsafeAddr()), reflect.TypeOf((*T)(nil)).Elem()
-	if value.Type() == wanted {
-		return *(*T)(address)
-	}
-	result, _ = reflect.NewAt(value.Type(), address).Elem().Convert(wanted).Interface().(T)
-	return result
+	return reflect.NewAt(value.Type(), unsafe.Pointer(value.UnsafeAddr())).Interface()
 }
 
 type field struct {
 	owner reflect.Type
-	name  string
+	names string
 }
 
 var fieldIndexes = map[field][]int{} // the search is slow
 
 func (f field) indexes() []int {
-	if fieldIndexes[f] == nil {
-		found, exists := f.owner.FieldByName(f.name)
-		if !exists {
-			panic(fmt.Sprintf("%v has no field %s", f.owner, f.name))
-		}
-		fieldIndexes[f] = found.Index
+	if known := fieldIndexes[f]; known != nil {
+		return known
 	}
-	return fieldIndexes[f]
+
+	for _, name := range strings.Split(f.names, "|") {
+		if f.owner.Kind() != reflect.Struct {
+			break
+		}
+		if found, exists := f.owner.FieldByName(name); exists {
+			fieldIndexes[f] = found.Index
+			return found.Index
+		}
+	}
+	ExitOn(fmt.Errorf("the adapter needs the field %s of %v, which this version of the library lacks", f.names, f.owner))
+	return nil
 }

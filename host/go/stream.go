@@ -44,9 +44,9 @@ type header struct {
 
 type segment struct {
 	header
-	kind string
-	data []byte
-	rpc  string // see Node.KindOf
+	kind         string
+	data         []byte
+	rpc, summary string // see Node.KindOf and Node.SummaryOf
 
 	isResent bool
 }
@@ -165,6 +165,9 @@ func (s *stream) stateKind(written []segment) {
 		}
 		if !isKnown {
 			rpc, isKnown = s.node.KindOf(written[i].data, s.request), true
+			if rpc != "" && s.node.SummaryOf != nil {
+				written[i].summary = s.node.SummaryOf(written[i].data, rpc)
+			}
 		}
 		written[i].rpc = rpc
 	}
@@ -182,6 +185,9 @@ func (n *Node) sendSegment(peer string, next segment) {
 	}
 	if next.rpc != "" {
 		body["ringside_kind"] = next.rpc
+	}
+	if next.summary != "" {
+		body["ringside_summary"] = next.summary
 	}
 	if next.isResent {
 		body["ringside_resent"] = true

@@ -24,10 +24,19 @@ passes() {
 # finds PATTERN NODE PLAN [POINT]: any seed may find the failure, and the run ends there.
 finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --buggify "${4:-none}" --node "$2" "$3"; }
 
-# always CODE FAILURE NODE PLAN POINT: each of 20 seeds ends with this failure.
+# shows PLAN POINT SEEDS OPTION...: a plan of the adapter in $dir has its known failures, and no others.
+shows() {
+    plan=$dir/$1.plan point=$2 seeds=$3
+    shift 3
+    expect 0 '^ok .*known failure ' sim --seeds "1..$seeds" --buggify "$point" "$@" "$plan"
+}
+
+# always PLAN POINT OPTION...: each of 20 seeds has that failure.
 always() {
-    expect "$1" "$2" sim --seeds 1..20 --all --no-shrink --node "$3" --buggify "$5" "$4"
-    holds "any(.distinct_failures[]; (.id | startswith(\"$2\")) and .count == 20)"
+    plan=$1 point=$2
+    shift 2
+    shows "$plan" "$point" 20 "$@"
+    holds 'any(.notes[]; (.id | startswith("known-failure")) and .count == 20)'
 }
 
 # known_bugs: print the options with which the seeds of the adapter in $dir pass.
@@ -55,31 +64,20 @@ etcd_raft() {
     passes sim --seeds 1..20 --node "$node" $(known_bugs)
     reports_timeout_now --node "$node"
     is_steered --node "$node"
-    passes sim --node "$node" --buggify none $dir/lease.plan
-    finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
+    passes sim --node "$node" --buggify none --explain-known $dir/lease.plan
+    shows lease none 5 --node "$node -lease"
 
-    # exposes BUG CODE PATTERN: the bug's plan fails only if the adapter does not avoid the bug.
-    exposes() {
-        passes sim --seeds 1..4 --node "$node" --buggify none "$dir/$1.plan"
-        expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node" --buggify "$1" "$dir/$1.plan"
-        says "points that fired: $1\$"
-    }
+    # is_gone BUG: the plan fails only if the adapter does not avoid the bug.
+    is_gone() { expect 2 ' did not occur ' sim --seeds 1..20 --node "$node" --buggify none "$dir/$1.plan"; }
+    for bug in auto-leave joint-snapshot unapplied-change repeated-read pending-snapshot late-rejection removed-leader; do
+        always $bug $bug --node "$node"
+        passes sim --seeds 1..20 --node "$node" --buggify none --explain-known "$dir/$bug.plan"
+    done
+    shows leaving-leader leaving-leader 60 --node "$node"
+    is_gone leaving-leader
+    expect 2 'points that fired: .*removed-leader' sim --seeds 1..100 --no-shrink --explain-known --node "$node" $dir/removed-leader.plan
 
-    # steers BUG CODE FAILURE [PATTERN]: the same for a plan that leaves nothing to the seed.
-    steers() {
-        passes sim --seeds 1..20 --node "$node" --buggify none "$dir/$1.plan"
-        always "$2" "$3" "$node" "$dir/$1.plan" "$1"
-        [ $# = 3 ] || says "$4"
-    }
-    steers auto-leave 3 crash/ "can't leave a non-joint config"
-    steers joint-snapshot 2 unmet-expectation/voters
-    steers unapplied-change 2 unmet-expectation/candidacies
-    steers repeated-read 3 linearizability/wrong-answer
-    steers pending-snapshot 3 crash/ 'error getting unapplied entries'
-    steers late-rejection 3 match-index/next-not-above-match
-    exposes removed-leader 2 unmet-expectation/leader
-    exposes leaving-leader 2 unmet-expectation/leader
-    expect 2 'points that fired: .*removed-leader' sim --seeds 1..100 --no-shrink --node "$node" $dir/removed-leader.plan
+    passes sim --seeds 1..5 --node "$node" --buggify none tests/host/fresh_match.plan tests/host/held_snapshot.plan
 }
 
 # The followers' state machines never get entry 6. All indexes and logs still agree, so only the hash shows that.
@@ -105,14 +103,24 @@ hashicorp_raft() {
     printf '%s\n' 'cluster 3' 'put x 1' 'expect leader on all within 1s' >"$work/leader.plan"
     passes sim --buggify none --go $dir "$work/leader.plan"
 
-    # shows CODE PATTERN PLAN [IGNORED]
-    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --buggify none ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }
-    shows 3 monotonic-term/term-decreased heartbeat
-    shows 3 log-matching/keeps-conflicting-tail stale-suffix
-    shows 2 unmet-expectation/logs-equal compacted-entry
-    shows 3 state-machine-safety/applies-again old-snapshot log-matching/keeps-conflicting-tail
-    shows 3 monotonic-term/term-behind-log old-term monotonic-term/term-decreased
-    expect 2 unmet-expectation/logs-equal sim --seeds 1..100 --no-shrink --buggify failed-write --go $dir $dir/failed-write.plan
+    # the library's two most frequent bugs also strike in the plans for others
+    tail=log-matching/keeps-conflicting-tail term=monotonic-term/term-decreased
+    shows heartbeat none 5 --go $dir
+    shows stale-suffix none 20 --go $dir
+    shows compacted-entry none 10 --go $dir --ignore $tail
+    shows old-snapshot none 100 --go $dir --ignore $tail
+    shows old-term none 40 --go $dir --ignore $term
+    shows failed-write failed-write 20 --go $dir --ignore $term
+}
+
+hashicorp_field_is_missing() {
+    needs_go
+    needs_version golang-github-hashicorp-raft-dev 1.1.2
+    cp -R examples/hashicorp-raft "$work"
+    sed -i 's/leaderAddr|leader/leaderAddr/' "$work/hashicorp-raft/report.go"
+    printf '%s\n' 'cluster 3' 'put x 1' >"$work/put.plan"
+    expect 3 'the adapter needs the field leaderAddr of raft.Raft' sim --no-shrink --go "$work/hashicorp-raft" "$work/put.plan"
+    never_says goroutine
 }
 
 # This adapter stores in BoltDB, so its steps have long turns, late reports and crashes inside of transactions.
@@ -123,7 +131,7 @@ hashicorp_steps_are_true() {
 
     # are_true ARGUMENT...
     are_true() {
-        tests/mutants/true_steps.py "$bin/ringside" sim --seeds 1..100 --go $dir "$@" >"$work/out" 2>&1 || fail "$*"
+        tests/mutants/true_steps.py "$bin/ringside" sim --seeds 1..100 --explain-known --go $dir "$@" >"$work/out" 2>&1 || fail "$*"
     }
     are_true --buggify none $dir/heartbeat.plan
     are_true --buggify none $dir/stale-suffix.plan
@@ -142,34 +150,31 @@ libraft() {
         'expect role = pre-candidate on f within 100ms' 'wait 1s' >"$work/pre-vote.plan"
     passes sim --strict --node "$node" --buggify none "$work/pre-vote.plan"
 
-    # shows CODE PATTERN PLAN [POINT]
-    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node" --buggify "${4:-none}" "$dir/$3.plan"; }
-    shows 3 election-safety/two-winners single-voter no-barrier
-    shows 2 unmet-expectation/leader pre-vote no-barrier
-    shows 2 unmet-expectation/leader non-voter
-    shows 2 unmet-expectation/leader removed-leader
+    always single-voter no-barrier --node "$node"
+    always pre-vote no-barrier --node "$node"
+    always non-voter none --node "$node"
+    always removed-leader none --node "$node"
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
     0.15.*)
         is_steered --node "$node"
         passes sim --node "$node" --buggify none $dir/features.plan
         expect 3 '^FAIL ' sim --seeds 1..30 --all --no-shrink --node "$node" --buggify -no-barrier --buggify -failed-write
         never_says 'the state machine of peer'
-        shows 3 leader-append-only/leader-deletes failed-write failed-write
-        always 3 commit-quorum/commits-old-term "$node" $dir/old-term.plan none
-        always 3 commit-quorum/too-few-holders "$node" $dir/stale-suffix.plan none
-        always 3 one-vote/voted-twice "$node" $dir/second-vote.plan none
+        shows failed-write failed-write 10 --node "$node" --ignore log-matching/entries-differ
+        for bug in old-term stale-suffix second-vote restored-change rollback; do always $bug none --node "$node"; done
+        says 'at configurationDecode'
         # the library has no switch for its fixes, so Ringside's Raft shows that the plans can pass
-        passes sim --seeds 1..20 $dir/old-term.plan $dir/stale-suffix.plan $dir/second-vote.plan
-        shows 3 'at configurationDecode' rollback
-        shows 2 unmet-expectation/logs-equal restored-change
-        shows 3 'at refsDecr' log-from-start
-        shows 3 'rs_send got node 0' late-write
-        shows 3 match-index/next-not-above-match unstored-snapshot
-        shows 3 match-index/next-not-above-match compacted-entry
+        passes sim --seeds 1..20 --explain-known $dir/old-term.plan $dir/stale-suffix.plan $dir/second-vote.plan
+        shows log-from-start none 60 --node "$node"
+        says 'at refsDecr'
+        shows late-write none 20 --node "$node"
+        says 'rs_send got node 0'
+        shows unstored-snapshot none 20 --node "$node"
+        shows compacted-entry none 20 --node "$node"
         ;;
     0.22.*)
-        shows 3 commit-quorum/commits-past-end two-snapshots no-barrier
-        shows 2 unmet-expectation/promote late-change no-barrier
+        shows two-snapshots no-barrier 60 --node "$node"
+        shows late-change no-barrier 20 --node "$node"
         ;;
     esac
 }
@@ -223,17 +228,17 @@ pysyncobj() {
     printf '%s\n' 'cluster 3' 'put x 1' 'wait 1s' 'drop 100% of AppendEntries-granted' 'propose a on leader' \
         'expect commits = 0 for 300ms' >"$work/kinds.plan"
     passes sim --buggify none --node $dir/node.py "$work/kinds.plan"
-    finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
-    finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
-    expect 3 'returned old' sim --seeds 1..4 --all --no-shrink --buggify none \
-        --node "$dir/node.py --no-reports --leader-only" $dir/lost-write.plan # with some seeds, the bug stalls the cluster
-    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --leader-only" $dir/snapshot.plan
-    finds 'exited with code 1' $dir/node.py $dir/split-entry.plan split-entry
+    shows term none 1 --node $dir/node.py
+    shows new-leader none 1 --node $dir/node.py
+    shows split-entry split-entry 1 --node $dir/node.py
+    says 'exited with code 1'
 
-    others='--buggify none --ignore commit-quorum --ignore commit-durability --ignore truncation --ignore state-machine-safety'
-    finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node "$dir/node.py --leader-only" $dir/indexes.plan; }
-    finds_only match-index/match-decreased match-index/next-not-above-match
-    finds_only match-index/next-not-above-match match-index/match-decreased
+    # with some seeds, these bugs stall the cluster
+    shows lost-write none 4 --node "$dir/node.py --no-reports --leader-only" --ignore unmet-expectation
+    says 'returned old'
+    shows snapshot none 4 --node "$dir/node.py --no-reports --leader-only" --ignore unmet-expectation
+    shows indexes none 10 --node "$dir/node.py --leader-only" --ignore commit-quorum --ignore commit-durability \
+        --ignore truncation --ignore state-machine-safety
 }
 
 etcd_server() {
@@ -252,6 +257,6 @@ nats_server() {
     expect 3 linearizability/ run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft hashicorp_steps_are_true libraft libraft_adapter_bugs \
-    libraft_leader_helps_rival pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft etcd_skipped_entry hashicorp_raft hashicorp_field_is_missing hashicorp_steps_are_true libraft \
+    libraft_adapter_bugs libraft_leader_helps_rival pysyncobj etcd_server nats_server
 run_tests true "$@"
