@@ -7,6 +7,9 @@
 
 /* A thread is held up for one part in so many of its time, so that it still makes progress. */
 enum { SHORT_SHARE = 40, LONG_SHARE = 12 };
+/* With a thread for each message, no thread ever owes time, so a burst would stop hundreds. A race
+ * needs only one or two. */
+enum { HELD_THREADS_MAX = 4 };
 /* in election timeouts */
 enum { SHORT_CREDIT = 12, LONG_CREDIT = 3 };
 
@@ -71,7 +74,8 @@ struct channel_holdup holdups_offer(struct holdups *holdups, const struct sessio
     bool is_denied = session->config.trial != NULL && trial->preemptions >= 0 &&
                      holdups->count >= trial->preemptions;
     bool stops_all = is_denied && trial->order != 0 && holdups->count == trial->preemptions;
-    bool is_on = session->is_ready && holdups->limit != HOLDUPS_NONE;
+    bool has_room = session->held_threads < HELD_THREADS_MAX;
+    bool is_on = session->is_ready && holdups->limit != HOLDUPS_NONE && has_room;
 
     return (struct channel_holdup){
         .is_allowed = is_on && (!is_denied || stops_all),

@@ -11,6 +11,10 @@
 
 #define REAL_CONDITION(name) REAL_VERSION(name, "GLIBC_2.3.2")
 
+/* Hundreds of handlers can wait for one lock during a slow sync, and only one can get it. If each
+ * release woke them all, they would take quadratic time. A few leave the seed a choice. */
+enum { CONTENDERS_MAX = 4 };
+
 static bool can_wait_on(clockid_t clock)
 {
     return clock == CLOCK_REALTIME || clock == CLOCK_MONOTONIC;
@@ -31,9 +35,9 @@ static int acquire(int (*try_lock)(void *lock), void *lock, int64_t deadline_ns)
     }
 }
 
-static void announce_release(const void *lock, enum stop_place place)
+static void announce_release(const void *lock, enum stop_place place, int contenders)
 {
-    bool has_woken = scheduler_has_turn() && scheduler_wake(lock, INT_MAX) > 0;
+    bool has_woken = scheduler_has_turn() && scheduler_wake(lock, contenders) > 0;
     if (!overlap_may_hold_up(place, lock) && has_woken) scheduler_may_yield();
 }
 
@@ -85,7 +89,7 @@ REPLACES int pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timesp
 REPLACES int pthread_mutex_unlock(pthread_mutex_t *mutex)
 {
     int error = REAL(pthread_mutex_unlock)(mutex);
-    announce_release(mutex, PLACE_UNLOCK);
+    announce_release(mutex, PLACE_UNLOCK, CONTENDERS_MAX);
     return error;
 }
 
@@ -97,7 +101,7 @@ static int await_signal(pthread_cond_t *condition, pthread_mutex_t *mutex, int64
     int error = REAL(pthread_mutex_unlock)(mutex);
     if (error != 0) return error;
 
-    scheduler_wake(mutex, INT_MAX);
+    scheduler_wake(mutex, CONTENDERS_MAX);
     if (deadline_ns <= scheduler_now_ns()) scheduler_charge(COST_OF_POLL); /* it will time out */
     struct wait wait = { .address = condition, .deadline_ns = deadline_ns };
     int64_t length_ns = deadline_ns - scheduler_now_ns();
@@ -202,7 +206,7 @@ REPLACES int sem_timedwait(sem_t *semaphore, const struct timespec *until)
 REPLACES int sem_post(sem_t *semaphore)
 {
     int result = REAL(sem_post)(semaphore);
-    announce_release(semaphore, PLACE_POST);
+    announce_release(semaphore, PLACE_POST, CONTENDERS_MAX);
     return result;
 }
 
@@ -238,7 +242,7 @@ REPLACES int pthread_rwlock_wrlock(pthread_rwlock_t *lock)
 REPLACES int pthread_rwlock_unlock(pthread_rwlock_t *lock)
 {
     int error = REAL(pthread_rwlock_unlock)(lock);
-    announce_release(lock, PLACE_UNLOCK);
+    announce_release(lock, PLACE_UNLOCK, INT_MAX); /* all readers can get it */
     return error;
 }
 

@@ -319,9 +319,24 @@ static struct thread *oldest_waiter(const void *address)
     return oldest;
 }
 
+static int wake_all(const void *address)
+{
+    int count = 0;
+    for (struct thread *thread = threads; thread != NULL; thread = thread->next) {
+        if (!thread->is_waiting || thread->wait.address != address) continue;
+
+        end_wait(thread, WAIT_WOKEN);
+        count++;
+    }
+    return count;
+}
+
 int scheduler_wake(const void *address, int limit)
 {
     int count = 0;
+    bool wakes_all = *waiters_for(address) > 0 && *waiters_for(address) <= (uint32_t)limit;
+    if (wakes_all) return wake_all(address);
+
     for (; count < limit && *waiters_for(address) > 0; count++) {
         struct thread *thread = oldest_waiter(address);
         if (thread == NULL) break;

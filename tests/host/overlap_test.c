@@ -42,6 +42,10 @@ static const struct store_row both_rows[] = {
       SLOW_DISK "put 1 6 expect no answer for 2s\nwait 2s\n", "1", EXIT_OK },
     { "a slow sync is delayed only once", "fsync",
       SLOW_DISK "every 10s put 1 6\nwait 3010ms\nexpect value 1 6 within 20ms\n", "1", EXIT_OK },
+    { "many handlers wait for a lock during a sync", "fsync",
+      SLOW_DISK "load put 100/s keys 1 clients 40\nwait 1s\nload off\nslow-disk 0ms on 1\n"
+                "put 9 1\n",
+      "1", EXIT_OK },
     { "a repaired disk ends a sync at once", "fsync",
       SLOW_DISK "every 10s put 1 6\nwait 50ms\nslow-disk 0ms on 1\nexpect value 1 6 within 20ms\n",
       "1", EXIT_OK },
