@@ -622,7 +622,7 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     log_cache_init(&peer->log_cache, log.last_index);
     peer->disk_term = restored.term;
     peer->disk_vote = restored.voted_for;
-    peer->disk_last_index = log.last_index;
+    peer->disk_last_index = peer->loaded_index = log.last_index;
     trace_started(peer);
     trace_loaded(peer);
     load_configurations(peer, &loader);

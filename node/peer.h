@@ -141,6 +141,7 @@ struct peer {
     struct pending_reply change_client; /* the sender of the accepted change or transfer */
     /* ---- snapshots (node/peer_snapshots.c) ---- */
     struct snapshot_id snapshot; /* the current snapshot */
+    uint64_t loaded_index;       /* the last index of the log at the start */
     struct log_sum snapshot_sum; /* log_sum of the entries in the current snapshot */
     /* size of the entries kept in the log even though the snapshot covers them */
     uint64_t kept_bytes;

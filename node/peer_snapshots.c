@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries. Each snapshot copies
- * the whole state, so the new entries must also amount to 1 / STATE_TO_LOG_RATIO of the last
- * snapshot's size. */
+/* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries, or after a start with
+ * more than REPLAYED_ENTRIES_MAX. Each snapshot copies the whole state, so the new entries must also
+ * amount to 1 / STATE_TO_LOG_RATIO of the last snapshot's size. */
 static const uint64_t SNAPSHOT_THRESHOLD_BYTES = 64u << 20;
-enum { STATE_TO_LOG_RATIO = 2 };
+enum { STATE_TO_LOG_RATIO = 2, REPLAYED_ENTRIES_MAX = 1000 };
 
 /* ---- take ---- */
 
@@ -60,15 +60,11 @@ uint64_t peer_log_limit(const struct peer *peer)
                                             : SNAPSHOT_THRESHOLD_BYTES;
 }
 
-/* Each restart reads the whole log, so a cluster whose leaders keep dying would get ever slower. */
-static bool has_applied_many_terms(const struct peer *peer)
+/* Each restart reads the whole log, so a peer that keeps dying would get ever slower. */
+static bool has_replayed_long_log(const struct peer *peer)
 {
-    enum { TERMS_MAX = 1000 };
-    const struct log *log = &peer->raft.log;
-    if (log->count <= TERMS_MAX) return false;
-
-    uint64_t index = log->runs[TERMS_MAX].first_index;
-    return peer->snapshot.last.index < index && index <= peer->raft.last_applied;
+    uint64_t replayed_index = MIN_OF(peer->loaded_index, peer->raft.last_applied);
+    return replayed_index > peer->snapshot.last.index + REPLAYED_ENTRIES_MAX;
 }
 
 /* Return true if enough entries have been applied since the last snapshot to take a new one. */
@@ -79,9 +75,9 @@ static bool is_snapshot_due(const struct peer *peer)
     uint64_t applied = peer->applied_sum.bytes;
     uint64_t bytes = applied - MIN_OF(peer->snapshot_sum.bytes, applied);
     if (peer->config.snapshot_bytes != 0) return bytes >= peer->config.snapshot_bytes;
-    if (has_applied_many_terms(peer)) return true;
-    return bytes >= SNAPSHOT_THRESHOLD_BYTES &&
-           bytes >= snapshots->size(snapshots->state) / STATE_TO_LOG_RATIO;
+
+    bool is_long = bytes >= SNAPSHOT_THRESHOLD_BYTES || has_replayed_long_log(peer);
+    return is_long && bytes >= snapshots->size(snapshots->state) / STATE_TO_LOG_RATIO;
 }
 
 void peer_snapshots_take(struct peer *peer)

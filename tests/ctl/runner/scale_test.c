@@ -67,6 +67,16 @@ static void log_of_many_terms_is_compacted(void **state)
     assert_int_equal(RUN("sim", "--no-shrink", plan).code, EXIT_OK);
 }
 
+static void long_log_is_compacted_after_a_restart(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3\nrepeat 1100\nput x 1\nend\n"
+                                              "wait 1s\nexpect snapshots = 0\n"
+                                              "kill follower\nrestart all\n"
+                                              "wait 1s\nexpect snapshots = 1\nexpect value x 1\n");
+    assert_int_equal(RUN("sim", "--no-shrink", plan).code, EXIT_OK);
+}
+
 /* Only one test's totals are unpacked at a time. */
 static void many_plans_keep_their_own_totals(void **state)
 {
@@ -119,6 +129,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(log_of_many_terms_is_compacted),
+        IN_SANDBOX(long_log_is_compacted_after_a_restart),
         IN_SANDBOX(many_plans_keep_their_own_totals),
     };
     GROUP_TESTS(tests);
