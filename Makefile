@@ -81,7 +81,7 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test check tests test-all test-long test-threads test-arm64 coverage museum mutants campaign \
+.PHONY: all run test check tests test-all test-medium test-long test-threads test-arm64 coverage museum mutants campaign \
         kills rewrite pictures screenshot bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb \
         dist playground site bench-playground emcc clean
 all: deps $(PROGRAM)
@@ -99,8 +99,8 @@ JOBS ?= $(shell expr 3 '*' $(CPUS))
 RUN_TESTS = PATH="$$(realpath $(OUT))/python:$$PATH" \
             scripts/run_tests.py --suite $@ --build $(OUT) $(SKIP:%=--skip %) $(TESTS)
 
-test test-all test-long: all
-test test-all test-long test-threads: | $(OUT)/python
+test test-all test-medium test-long: all
+test test-all test-medium test-long test-threads: | $(OUT)/python
 	+@programs=$$($(RUN_TESTS) --list) && $(MAKE) -s $$programs
 	@$(RUN_TESTS) --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 $(OUT)/python: | $(OUT)
@@ -256,9 +256,12 @@ $(OUT)/tests/fuzz_test: $(OUT)/tests/fuzz/fuzz_test.o $(ENVIRONMENT) $(FUZZ_TARG
                         $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
 
-# This test of threads needs few objects, so it builds quickly for `make test-threads VARIANT=tsan`.
-$(OUT)/tests/shm_stress_test: $(OUT)/tests/shm/shm_stress_test.o $(ENVIRONMENT) \
-                              $(filter $(OUT)/base/% $(OUT)/shm/%,$(OBJECTS)) $(COVERAGE_EXIT)
+# The tests of threads need few objects, so they build quickly for `make test-threads VARIANT=tsan`.
+THREAD_FOLDERS := base shm node/storage host/disk host/process host/report host/shared
+$(OUT)/threads.a: $(filter $(foreach folder,$(THREAD_FOLDERS),$(OUT)/$(folder)/%),$(OBJECTS)) $(COVERAGE_EXIT) \
+                  $(patsubst %,$(OUT)/tests/harness/%.o,files group sandbox wording storage/test_store)
+$(patsubst %,$(OUT)/tests/%_test,shm_stress snapshot_store synced_files): \
+    $(OUT)/tests/%_test: $$(call object_of,$$*) $(ENVIRONMENT) $(OUT)/threads.a
 	@$(LINK) $^ -o $@ $(TEST_LIBS)
 
 fuzz-cc:
@@ -331,6 +334,7 @@ tidy:
 	@sh scripts/tidy.sh
 
 # The static analyzer follows LINT_STEPS steps from each function. `make campaign` uses its default, which is slow.
+# With LINT_SINCE=COMMIT, clang-tidy skips the product's files that have not changed since then.
 LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
@@ -343,7 +347,8 @@ lint: tidy node_modules $(OBJECTS) $(OUT)/ctl/main.o
 	@clang-format-22 --dry-run -Werror $(CODE) $(SCRIPTS)
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
 	@scripts/lint_scripts.sh
-	@printf '%s\n' $(SOURCES) $(PRELOAD_SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $(CPUS) -n 1 \
+	@printf '%s\n' $(SOURCES) $(PRELOAD_SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | \
+	    scripts/changed_sources.sh $(OUT) $(LINT_SINCE) | xargs -r -P $(CPUS) -n 1 \
 	    sh -c 'clang-tidy-22 --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 	@scripts/lint_new.sh $(LINT_FLAGS)

@@ -34,7 +34,9 @@ STRING = r'"(?:[^"\\\n]|\\.)*"'
 STRING_OR_COMMENT = re.compile(rf"({STRING}|'\"')|/\*.*?\*/|//[^\n]*", re.DOTALL)
 DECLARATION = re.compile(rf'(?:TESTS|ROWS)_IN\(([^,]+),((?:{STRING}|[^;"])*)\);')
 SHORT, MEDIUM, LONG = "SHORT_RUN", "MEDIUM_RUN", "LONG_RUN"
-SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-long": {LONG}, "test-threads": {SHORT, MEDIUM}}
+SIZES_OF_SUITE = {"test": {SHORT}, "test-all": {SHORT, MEDIUM}, "test-medium": {MEDIUM}, "test-long": {LONG},
+                  "test-threads": {SHORT, MEDIUM}}
+THREAD_TESTS = "shm_stress", "snapshot_store", "synced_files"  # they run the product's code in several threads
 # These start first, so that no CPU is idle while the last programs sleep. The list has no effect on which tests run.
 LONGEST = """transcripts endings course server_plans course_grade race libraries mutants virtual_nodes lab2c lab2d lab2b server
     server_alarms grade node web_slides web_page fault_live learn node_reports web_picture plans bug_run thesis_live
@@ -103,7 +105,7 @@ def sizes_to_run(source, options):
     if options.suite == "test" and options.programs:
         is_only_long = declared_sizes(source) == {LONG}
         return {LONG} if is_only_long and name_of(source) in options.programs else {SHORT, MEDIUM}
-    if options.suite == "test-threads" and b"pthread_create" not in source.read_bytes():
+    if options.suite == "test-threads" and name_of(source) not in THREAD_TESTS:
         return set()
     return SIZES_OF_SUITE[options.suite]
 
@@ -156,6 +158,8 @@ def settings_for(program, options):
 
     if program.sizes == {SHORT}:
         variables["SHORT"] = "1"
+    if program.sizes == {MEDIUM}:
+        variables["MEDIUM"] = "1"
     if options.suite == "test-threads" or options.build.endswith(("asan", "tsan", "coverage")):
         return {**variables, "PATIENCE": os.environ.get("PATIENCE", "400")}, 600
     return variables, 115
@@ -361,7 +365,7 @@ def main():
             print_run(runs[-1], f"[{len(runs):3}/{len(futures)}]", options.slow)
     if options.suite == "test" and not options.programs:
         print_left_out(runs, programs_left_out)
-    elif options.suite and options.programs:
+    elif options.suite not in (None, "test-medium") and options.programs:
         print_left_out_by_name(options)
     return print_summary(runs)
 

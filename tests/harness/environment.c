@@ -21,7 +21,7 @@ enum { OPEN_FILES = 1024 };
 static const char *const kept_variables[] = {
     "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
     "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS", "PATIENCE",
-    "LONG",         "ONLY_TEST",     "TEST_JOBS",    "SHORT",   "GCOV_",
+    "LONG",         "ONLY_TEST",     "TEST_JOBS",    "SHORT",   "MEDIUM", "GCOV_",
 };
 
 static const struct variable {

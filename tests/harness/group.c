@@ -56,6 +56,7 @@ static unsigned runs_of(const char *name)
 static unsigned current_runs(void)
 {
     if (is_long_run()) return LONG_RUN;
+    if (getenv("MEDIUM") != NULL) return MEDIUM_RUN;
     return getenv("SHORT") != NULL ? SHORT_RUN : SHORT_RUN | MEDIUM_RUN;
 }
 

@@ -14,8 +14,8 @@
  * scripts/run_tests.py reads these lines too, so that a command builds only the programs that have
  * tests for it. A program that does not include this header has only short tests.
  *
- * The script selects the tests by setting the environment variable SHORT or LONG. If you start a
- * program by hand, it runs its short and medium tests. */
+ * The script selects the tests by setting the environment variable SHORT, MEDIUM or LONG. If you
+ * start a program by hand, it runs its short and medium tests. */
 #ifndef TESTS_HARNESS_SIZES_H
 #define TESTS_HARNESS_SIZES_H
 

@@ -337,6 +337,8 @@ static const struct selection {
     { "test-all scenario go", "b/tests/go_test\n" },
     { "test-long kv scenario go", "tests/host/go.sh b/tests/scenario_test b/tests/go_test\n" },
     { "test-threads shm/", "b/tests/shm_stress_test\n" },
+    { "test-threads node/", "b/tests/snapshot_store_test\n" },
+    { "test-medium kv scale", "b/tests/scale_test\n" },
     { "test-long kv", "no test program is selected\n" },
     { "test kv vk", "no test program or folder is named 'vk'\n" },
 };
