@@ -41,6 +41,8 @@ static const char *explain_stop(const struct shrink_budget *budget)
     if (interrupt_has_arrived()) return "by a signal";
     if (should_stop()) return "at its time limit";
 
+    if (budget->has_stagnated) return "after little progress";
+
     bool lacks_turns = budget->turns_max != 0 && budget->turns >= budget->turns_max;
     return lacks_turns ? "at its limit" : NULL;
 }

@@ -980,6 +980,13 @@ races() {
     done
 }
 
+# Without a load, a command rarely follows the snapshot in time, so almost no line could go.
+race_is_shrunk() {
+    variant -f "$root/tests/course/races/snapshot-overtaken.sed"
+    fails sim --seeds 15..100 --no-blame
+    holds '.distinct_failures[0].smallest_plan | .lines <= 25 and .turns < 250000'
+}
+
 # Only the first leader adds a no-op, so the calibration sees the same shift of all indexes, as with a second placeholder.
 hidden_no_op() {
     variant -e 's/^\trf.role = leader/&; if rf.last() == 0 { rf.Log = append(rf.Log, Entry{Term: rf.Term}); rf.persist() }/' \
@@ -1007,7 +1014,7 @@ retried_commands() {
     results_of_start dialects flaws unfinished retried_votes stale_tail rare_logs copied_log copied_commit copied_vote allocated_log \
     hidden_vote slow_service failed_calibration written_plans held_locks dated_votes no_declarations matching_snapshot \
     small_letters decoded_snapshot files_with_other_names errors bugs stale_term rewritten_terms second_vote lost_vote styles saves \
-    late_append late_saves races hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
+    late_append late_saves races race_is_shrunk hidden_no_op entry_without_term retried_commands pane_in_part_a ignored_term \
     stored_last_applied saves_do_not_displace_steps write_in_loop_header timer_restarted_by_refusal rejected_appends blocking_calls harmless_waits \
     append_is_not_blamed_on_compaction repeated_line_is_counted wrong_call_has_its_line \
     wrong_compaction_is_among_the_steps saved_entry_may_be_truncated \

@@ -1,6 +1,7 @@
 /* tests/host/node_shrink_test.c - the stall of a user's node gets its verdict and its smallest plan
  * without waiting for every deadline. */
 #include "base/exit_code.h"
+#include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/result.h"
 #include "tests/harness/sandbox.h"
@@ -177,6 +178,20 @@ static void busy_cluster_gets_its_whole_deadline(void **state)
     assert_true(result_number("counts.turns") > 20000);
 }
 
+static void search_without_progress_stops(void **state)
+{
+    UNUSED(state);
+    char plan[4096] = "";
+    struct out out = { plan, sizeof(plan), 0 };
+    out_add(&out, "cluster 1\nwait 10ms\n");
+    for (int i = 0; i < 200; i++) out_add(&out, "put x %d\n", i);
+
+    struct output output = RUN_WITH_RESULT("sim", "--node=tests/host/programs/counts_writes.py",
+                                           sandbox_file("a.plan", plan));
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "shrinking stopped after little progress; ");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -187,6 +202,7 @@ int main(void)
         IN_SANDBOX_FAILED(terminal_shows_the_lines_that_are_left),
         IN_SANDBOX_FAILED(interrupt_prints_no_unconfirmed_plan),
         IN_SANDBOX_FAILED(livelock_ends_the_wait),
+        IN_SANDBOX_FAILED(search_without_progress_stops),
         IN_SANDBOX(busy_cluster_gets_its_whole_deadline),
     };
     GROUP_TESTS(tests);

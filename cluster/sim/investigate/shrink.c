@@ -4,6 +4,7 @@
 
 #include "base/memory_check.h"
 #include "base/raft/preset.h"
+#include "cluster/sim/investigate/blame.h"
 #include "cluster/sim/investigate/fairness.h"
 #include "cluster/sim/investigate/plan_edit.h"
 #include "cluster/sim/optional_faults.h"
@@ -18,9 +19,13 @@ enum { FEW_LINES = 10, PAIR_LINES = 16 };
 /* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
  * only FEW_SEEDS with them. */
 enum { SEEDS_TRIED = 20, FEW_SEEDS = 6 };
+/* A long plan of a node with threads is divided into at most so many parts, and each gets these. */
+enum { PARTS_MAX = 8, PART_SEEDS = 3 };
 /* After so many turns of a user's nodes, a short plan is tried neither with other seeds nor without
  * pairs of lines. */
 enum { THOROUGH_TURNS = 150000, SHORT_LINES = 15 };
+/* A longer plan must lose a tenth of its lines within so many turns, or else within so many runs. */
+enum { PROGRESS_TURNS = 150000, PROGRESS_RUNS = 100 };
 /* A node that is stuck within one turn takes seconds to recognize, which no budget of turns counts.
  * So stop after so many such runs. */
 enum { STUCK_TURNS_MAX = 4 };
@@ -37,6 +42,13 @@ struct ending {
     size_t step; /* the index of the step that was running, or the number of steps if none was */
 };
 
+/* The work until the plan had so few lines. */
+struct milestone {
+    size_t lines;
+    uint64_t turns;
+    uint32_t runs;
+};
+
 struct shrink {
     struct runner_config config;
     struct fairness fairness;
@@ -50,6 +62,7 @@ struct shrink {
     bool is_thorough;     /* true while other seeds or pairs of lines are tried */
     char *text;           /* the smallest plan so far */
     struct ending ending; /* of the run that `text` produces */
+    struct milestone milestone;
 
     /* Most passes are repeated, and would run many of their candidates again. */
     uint64_t *tried; /* a hash of each candidate so far, with its seed */
@@ -71,7 +84,7 @@ static char *print_plan(const struct plan *plan)
 
 bool shrink_budget_is_spent(const struct shrink_budget *budget)
 {
-    if (budget->runs >= budget->runs_max) return true;
+    if (budget->runs >= budget->runs_max || budget->has_stagnated) return true;
     return budget->turns_max != 0 && budget->turns >= budget->turns_max;
 }
 
@@ -169,6 +182,21 @@ static bool is_good_enough(const struct shrink *shrink)
     return shrink->budget->turns > THOROUGH_TURNS && text_count_lines(shrink->text) <= SHORT_LINES;
 }
 
+static void note_progress(struct shrink *shrink)
+{
+    struct shrink_budget *budget = shrink->budget;
+    struct milestone *last = &shrink->milestone;
+    size_t lines = text_count_lines(shrink->text);
+    if (last->lines == 0 || 10 * lines <= 9 * last->lines)
+        *last = (struct milestone){ lines, budget->turns, budget->runs };
+
+    bool has_cheap_turns = program_has(runner_program(&shrink->config), HAS_CHEAP_TURNS);
+    if (has_cheap_turns || budget->turns_max == 0 || lines <= SHORT_LINES) return;
+
+    budget->has_stagnated =
+        budget->turns > last->turns + PROGRESS_TURNS && budget->runs > last->runs + PROGRESS_RUNS;
+}
+
 static bool has_reached_limit(const struct shrink *shrink)
 {
     if (shrink->has_better_failure || shrink->stuck_turns >= STUCK_TURNS_MAX) return true;
@@ -186,6 +214,8 @@ static bool try_plan(struct shrink *shrink, char *text)
     struct plan plan;
     struct ending ending = { 0 };
     bool same = false;
+    note_progress(shrink);
+
     if (strcmp(text, shrink->text) != 0 && parse_plan(text, &plan)) {
         uint64_t seed = plan.seed;
         for (uint32_t i = 0; !same && i < shrink->seeds && !has_reached_limit(shrink); i++) {
@@ -743,6 +773,49 @@ static void add_first_election(struct shrink *shrink)
     plan_free(&plan);
 }
 
+/* Return `text` with a load as its first step. Takes ownership of `text`. */
+static char *text_with_load(char *text)
+{
+    int head = (int)strcspn(text, "\n") + 1;
+    char *loaded;
+    CHECK_ALLOCATING(asprintf(&loaded, "%.*sload put 50/s\n%s", head, text, text + head) >= 0);
+    free(text);
+    return loaded;
+}
+
+/* Return true if the plan still fails without one of `parts` equal parts. */
+static bool remove_any_part(struct shrink *shrink, size_t parts, bool adds_load)
+{
+    size_t lines = text_count_lines(shrink->text) - 1;
+    for (size_t part = parts; part-- > 0;) {
+        size_t from = lines * part / parts, to = lines * (part + 1) / parts;
+        char *text = text_without(shrink->text, from + 1, to - from);
+        if (try_plan(shrink, adds_load ? text_with_load(text) : text)) return true;
+    }
+    return false;
+}
+
+/* A race needs a rival at a certain moment, and removing any line that has an effect moves that
+ * moment. So only lines without an effect could go, at the cost of one long run each. A load brings
+ * rivals all the time, so that the same race comes up in a much shorter plan, with most seeds. */
+static void remove_parts_of_race(struct shrink *shrink)
+{
+    if (shrink->failed->end != PLAN_UNSAFE || !blame_is_possible(shrink->config.nodes)) return;
+
+    bool has_load = false;
+    for (size_t parts = 2; parts <= PARTS_MAX && text_count_lines(shrink->text) > PAIR_LINES;) {
+        bool is_smaller = remove_any_part(shrink, parts, false);
+        while (!is_smaller && shrink->seeds++ < PART_SEEDS) {
+            is_smaller = remove_any_part(shrink, parts, !has_load);
+            has_load |= is_smaller;
+        }
+
+        shrink->seeds = 1;
+        if (is_smaller) cut_after_failure(shrink);
+        parts = is_smaller ? MAX_OF(parts / 2, 2) : 2 * parts;
+    }
+}
+
 /* A peer or a fault often remains only because the seed's schedule depends on it. */
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
@@ -784,6 +857,7 @@ static void shrink_all(struct shrink *shrink)
     /* first remove the faults but keep their delays, because correct Raft may need that time to
      * make progress */
     if (shrink->fairness.correct == NULL) remove_commands(shrink);
+    remove_parts_of_race(shrink);
     remove_lines(shrink);
     simplify_cluster(shrink);
     keep_one_crash(shrink, 1); /* this also saves the later candidates their restarts */

@@ -36,6 +36,8 @@ struct shrink_budget {
     uint32_t runs, runs_max; /* all runs of one candidate on correct Raft count as one */
     uint64_t turns;          /* of the program that has failed, and not of correct Raft */
     uint64_t turns_max;      /* 0 if there is no limit */
+    /* With such a limit, the search also stops if it makes little progress, and then sets this. */
+    bool has_stagnated;
     /* Called with the lines of the smallest plan so far, whenever it changes. May be NULL. */
     void (*show_lines)(size_t lines);
     /* Ends even the few runs that follow the search, to tidy up and confirm its plan.
