@@ -128,29 +128,28 @@ static void out_configuration(struct out *out, const struct entry *entry,
 }
 
 /* Also fill in the `facts` of an operation or a configuration. */
-static size_t describe(const struct entry *entry, char *text, size_t size,
-                       struct preview_entry *facts)
+static void describe(struct out *out, const struct entry *entry, struct preview_entry *facts)
 {
-    struct out out = { text, size, 0 };
-    CHECK(size > 0);
-    text[0] = '\0';
+    CHECK(out->size > 0);
+    out->text[0] = '\0';
 
     /* a message or a file can contain an unknown kind */
     switch ((enum entry_kind)MIN_OF(entry->kind, ENTRY_KIND_COUNT)) {
-    case ENTRY_COMMAND: out_command(&out, entry, facts); break;
-    case ENTRY_OPAQUE: preview_add_value(&out, entry->data, entry->bytes, true); break;
-    case ENTRY_CONFIGURATION: out_configuration(&out, entry, facts); break;
-    case ENTRY_TEXT: out_reported(&out, entry->data, entry->bytes); break;
+    case ENTRY_COMMAND: out_command(out, entry, facts); break;
+    case ENTRY_OPAQUE: preview_add_value(out, entry->data, entry->bytes, true); break;
+    case ENTRY_CONFIGURATION: out_configuration(out, entry, facts); break;
+    case ENTRY_TEXT: out_reported(out, entry->data, entry->bytes); break;
     case ENTRY_NOOP:
     case ENTRY_SNAPSHOT:
-    case ENTRY_KIND_COUNT: out_add(&out, "%s", entry_kind_name(entry->kind)); break;
+    case ENTRY_KIND_COUNT: out_add(out, "%s", entry_kind_name(entry->kind)); break;
     }
-    return preview_truncate(&out);
 }
 
 size_t entry_text(const struct entry *entry, char *text, size_t size)
 {
-    return describe(entry, text, size, &(struct preview_entry){ 0 });
+    struct out out = { text, size, 0 };
+    describe(&out, entry, &(struct preview_entry){ 0 });
+    return preview_truncate(&out);
 }
 
 struct preview_entry entry_preview(uint64_t index, const struct entry *entry)
@@ -159,7 +158,12 @@ struct preview_entry entry_preview(uint64_t index, const struct entry *entry)
     if (entry->kind == ENTRY_NOOP) preview.kind = PREVIEW_NOOP;
     if (entry->kind == ENTRY_OPAQUE) preview.kind = PREVIEW_QUOTED;
 
-    describe(entry, preview.text, sizeof(preview.text), &preview);
+    char whole[PREVIEW_WHOLE_BYTES];
+    struct out out = { whole, sizeof(whole), 0 };
+    describe(&out, entry, &preview);
+    preview.has_separator &= out.length < sizeof(preview.text);
+    preview_shorten(preview.text, sizeof(preview.text), &out);
+
     if (entry->kind == ENTRY_TEXT) read_reported(preview.text, &preview);
     preview_sanitize(&preview);
     return preview;
@@ -183,11 +187,13 @@ bool kv_item_is_load(const struct kv_item *item)
 
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size)
 {
-    struct out out = { text, size, 0 };
+    char whole[PREVIEW_WHOLE_BYTES];
+    bool is_load = kv_item_is_load(item);
+    struct out out = { is_load ? text : whole, is_load ? size : sizeof(whole), 0 };
     CHECK(size > 0);
 
     size_t value_bytes = item->value_bytes;
-    if (kv_item_is_load(item)) {
+    if (is_load) {
         value_bytes = unpadded_bytes(&out, item->value, value_bytes);
         if (value_bytes < size && item->value[value_bytes - 1] == SEPARATOR) value_bytes--;
     }
@@ -195,5 +201,5 @@ size_t kv_item_text(const struct kv_item *item, char *text, size_t size)
     preview_add_value(&out, item->key, item->key_bytes, false);
     out_add(&out, "=");
     preview_add_value(&out, item->value, value_bytes, false);
-    return preview_truncate(&out);
+    return is_load ? preview_truncate(&out) : preview_shorten(text, size, &out);
 }

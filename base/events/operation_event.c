@@ -1,10 +1,6 @@
 /* base/events/operation_event.c - stores operations in events. */
 #include "base/events/operation_event.h"
 
-#include "base/character.h"
-
-#include <string.h>
-
 void operation_event_encode(struct trace_event *event, const struct operation_event *operation)
 {
     event->operation = *operation;
@@ -12,11 +8,7 @@ void operation_event_encode(struct trace_event *event, const struct operation_ev
 
 void operation_event_set_text(char *to, size_t size, const char *value)
 {
-    if (value == NULL) return;
-
-    size_t bytes = strlen(value), skipped = bytes < size ? 0 : bytes - size + sizeof("...");
-    while (skipped < bytes && utf8_whole_length(value, skipped) < skipped) skipped++;
-    out_add(&(struct out){ to, size, 0 }, "%s%s", skipped > 0 ? "..." : "", value + skipped);
+    if (value != NULL) long_text_shorten(to, size, value);
 }
 
 struct operation_event operation_event_decode(const struct trace_event *event)
@@ -33,6 +25,24 @@ struct operation_event operation_event_decode(const struct trace_event *event)
         text_sanitize(operation.expected, sizeof(operation.expected));
     }
     return operation;
+}
+
+size_t operation_event_long_texts(const struct trace_event *event,
+                                  struct trace_event texts[OPERATION_TEXTS_MAX])
+{
+    struct operation_event operation = operation_event_decode(event);
+    bool is_call = event->kind == TRACE_CALLED;
+    size_t count = is_call ? long_text_encode(operation.key, texts) : 0;
+
+    if (operation.op == OPERATION_GET) {
+        count += long_text_encode(operation.output, texts + count);
+    } else if (is_call) {
+        count += long_text_encode(operation.value, texts + count);
+        count += long_text_encode(operation.expected, texts + count);
+    }
+
+    for (size_t i = 0; i < count; i++) texts[i].time_ns = event->time_ns;
+    return count;
 }
 
 bool operation_event_is_users_write(const struct trace_event *event)

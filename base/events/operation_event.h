@@ -6,16 +6,21 @@
 #ifndef BASE_EVENTS_OPERATION_EVENT_H
 #define BASE_EVENTS_OPERATION_EVENT_H
 
+#include "base/events/long_text.h"
 #include "base/events/trace_event.h"
 #include "base/raft/operation.h"
 #include "base/raft/raft_types.h"
 #include "base/text.h"
 
-/* Fill one of the strings. A long `value` loses its beginning, and NULL changes nothing. */
+/* Fill one of the strings. A long `value` gets its short form, and NULL changes nothing. */
 void operation_event_set_text(char *to, size_t size, const char *value);
 void operation_event_encode(struct trace_event *event, const struct operation_event *operation);
 /* The event is untrusted. The strings that `op` uses are null-terminated and printable. */
 struct operation_event operation_event_decode(const struct trace_event *event);
+enum { OPERATION_TEXTS_MAX = 3 * LONG_TEXT_PIECES };
+/* Write the LONG_TEXT events that a call or an answer needs, and return their number. */
+size_t operation_event_long_texts(const struct trace_event *event,
+                                  struct trace_event texts[OPERATION_TEXTS_MAX]);
 /* Return true if the event is the call or the answer of a write that is not from the load. */
 bool operation_event_is_users_write(const struct trace_event *event);
 

@@ -2,14 +2,18 @@
 #include "base/raft/preview_text.h"
 
 #include "base/character.h"
+#include "base/text_mark.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 /* Return the length of the first character, or 0 if it needs an escape. */
 static size_t plain_length(const uint8_t *bytes, size_t count, bool is_text)
 {
-    if (!is_text && (bytes[0] == '"' || bytes[0] == '\\')) return 0;
+    bool has_digits = count >= 4 && isxdigit(bytes[2]) && isxdigit(bytes[3]);
+    bool looks_like_escape = has_digits && memcmp(bytes, "\\x", 2) == 0;
+    if (!is_text && looks_like_escape) return 0;
     return utf8_printable_length((const char *)bytes, count);
 }
 
@@ -46,4 +50,18 @@ size_t preview_truncate(struct out *out)
     at = utf8_whole_length(out->text, at);
     snprintf(out->text + at, out->size - at, "%s", mark);
     return strlen(out->text);
+}
+
+size_t preview_shorten(char *to, size_t size, const struct out *whole)
+{
+    CHECK(size > TEXT_MARK_BYTES + strlen("..."));
+    struct out out = { to, size, 0 };
+    out_add(&out, "%s", whole->text);
+    if (out.length < size) return out.length;
+
+    out.size -= TEXT_MARK_BYTES;
+    out.length = preview_truncate(&out);
+    out.size = size;
+    text_mark_add(&out, text_mark_of(whole->text, strlen(whole->text)));
+    return out.length;
 }

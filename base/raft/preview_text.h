@@ -7,13 +7,18 @@
 
 #include "base/text.h"
 
-/* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape quotes
- * and backslashes. Read only as many bytes as can be shown. */
+/* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape a
+ * backslash that looks like such an escape. Read only as many bytes as can be shown. */
 void preview_add_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text);
 /* Print a key or a value, in quotes if `quoted` is set, or if it is empty or contains a space. */
 void preview_add_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted);
 /* Truncate an overlong description with "...", without splitting an escape sequence. Return its
  * length. */
 size_t preview_truncate(struct out *out);
+
+enum { PREVIEW_WHOLE_BYTES = 320 }; /* so much of a description tells it from others */
+/* Copy a description. If it needs more than `size` bytes, truncate it, and add the mark of `whole`
+ * (base/text_mark.h). Return the length. */
+size_t preview_shorten(char *to, size_t size, const struct out *whole);
 
 #endif

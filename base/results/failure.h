@@ -42,7 +42,7 @@ enum failure_subject {
  *   logs       an enum failure_logs, without LOGS_
  *   subject    an enum failure_subject, without SUBJECT_ */
 #define FAILURE_LIST(X)                                                                            \
-    X(ELECTION_SAFETY, 1, "election-safety", "Election Safety", "invalid leader",                  \
+    X(ELECTION_SAFETY, 1, "election-safety", "The election rule", "invalid leader",                \
       "each term has at most one leader, elected by a majority", MAY_DIFFER, VOTE)                 \
     X(ONE_VOTE, 2, "one-vote", "The one-vote rule", "vote changed",                                \
       "a peer votes at most once in a term, even if it restarts", AGREE, VOTE)                     \
@@ -98,6 +98,9 @@ enum failure_subject {
     X(TRUNCATION, 22, "truncation", "The truncation rule", "wrong deletion",                       \
       "a follower deletes an acknowledged entry only if a leader's log conflicts with it", AGREE,  \
       ENTRY)                                                                                       \
+    /* Only messages show this one. With reports, the rules on logs and commits do. */             \
+    X(ACKNOWLEDGMENT, 46, "acknowledgment", "The acknowledgment rule", "false acknowledgment",     \
+      "a follower acknowledges only entries that it has received", AGREE, ENTRY)                   \
     X(UNMET_EXPECTATION, 23, "unmet-expectation", NULL, "unmet expectation",                       \
       "an expectation of the plan was not met", MAY_DIFFER, NONE)                                  \
     X(WRITE_LOST, 24, "write-lost", NULL, "write lost",                                            \

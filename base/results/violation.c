@@ -64,6 +64,14 @@ enum failure_kind violation_kind(const struct violation *violation)
     return kinds[violation->reason];
 }
 
+const char *violation_rule_name(const struct violation *violation)
+{
+    bool has_two_leaders = violation->reason == VIOLATION_TWO_WINNERS ||
+                           violation->reason == VIOLATION_TWO_LEADERS ||
+                           violation->reason == VIOLATION_TWO_SENDERS;
+    return has_two_leaders ? "Election Safety" : failure_rule_name(violation_kind(violation));
+}
+
 bool violation_contradicts_entry(const struct violation *violation)
 {
     return violation->reason == VIOLATION_ACKNOWLEDGED_ENTRY_REPLACED ||

@@ -98,6 +98,8 @@ void violation_sanitize(struct violation *violation);
 
 /* Return the broken rule, or FAILURE_NONE for VIOLATION_NONE. */
 enum failure_kind violation_kind(const struct violation *violation);
+/* Return that rule's name. As in the paper, only two leaders in a term break Election Safety. */
+const char *violation_rule_name(const struct violation *violation);
 /* Return true if a peer's process has ended by itself: a user's node, or one of Ringside's own. */
 bool violation_is_crash(const struct violation *violation);
 /* Return true if the answer to operations[0] contradicts the fate of that operation's entry. */

@@ -179,7 +179,7 @@
     X(GRANTS_TO_OLDER_LOG, 166, ELECTION_RESTRICTION, USUAL)                                       \
     X(STANDS_WITHOUT_ENTRY, 167, TRUNCATION, USUAL)                                                \
     X(RESTARTS_WITHOUT_ENTRY, 168, STORE_FIRST, USUAL)                                             \
-    X(ACKNOWLEDGES_UNSEEN, 169, STORE_FIRST, USUAL)                                                \
+    X(ACKNOWLEDGES_UNSEEN, 169, ACKNOWLEDGMENT, USUAL)                                             \
     X(FROM_LATER_VERSION, 156, UNKNOWN, USUAL)
 #define VIOLATION_ENUM(name, number, ...) VIOLATION_##name = (number),
 enum violation_reason : uint32_t {

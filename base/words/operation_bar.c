@@ -62,5 +62,5 @@ void operation_bar_add_answer(struct out *out, const struct operation_bar *bar)
 
     if (operation.answer != ANSWER_VALUE) out_add(out, "%s", words[operation.answer]);
     else if (operation.output[0] == '\0') out_add(out, "\"\"");
-    else out_add(out, "%s", operation.output);
+    else out_add(out, "%s", long_text_restore(operation.output).text);
 }

@@ -4,8 +4,10 @@
 #include <string.h>
 
 /* Append a value, in quotes if it would look like a part of the sentence. */
-static void add_value(struct out *out, const char *value)
+static void add_value(struct out *out, const char *stored)
 {
+    struct long_text whole = long_text_restore(stored);
+    const char *value = whole.text;
     const char *quote = value[0] == '\0' || strpbrk(value, " ;,:") != NULL ? "\"" : "";
     out_add(out, " %s%s%s", quote, value, quote);
 }

@@ -5,6 +5,8 @@
 
 #include "base/events/operation_event.h"
 
+enum { OPERATION_TEXT_BYTES = 3 * LONG_TEXT_MAX + 48 }; /* enough for these functions */
+
 /* Write "put x 1", or "get x with 1" for an answer. */
 void operation_event_describe(struct out *out, const struct trace_event *event);
 /* The same, with `link` in place of "with". */

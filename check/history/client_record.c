@@ -274,7 +274,8 @@ static void update_fates(struct client_record *record)
 static void spell(char text[TEXT_BYTES], const struct operation *operation, bool is_bare)
 {
     const char *const words[] = { operation->key, operation->expect, operation->value };
-    struct out out = { text, TEXT_BYTES, 0 };
+    char whole[PREVIEW_WHOLE_BYTES];
+    struct out out = { whole, sizeof(whole), 0 };
     out_add(&out, "%s", operation_name(operation->op));
 
     for (size_t i = 0; i < COUNT(words); i++) {
@@ -287,7 +288,7 @@ static void spell(char text[TEXT_BYTES], const struct operation *operation, bool
         if (is_bare) preview_add_bytes(&out, (const uint8_t *)words[i], bytes, true);
         else preview_add_value(&out, (const uint8_t *)words[i], bytes, false);
     }
-    preview_truncate(&out);
+    preview_shorten(text, TEXT_BYTES, &out);
 }
 
 void client_record_call(struct client_record *record, const struct operation *operation,

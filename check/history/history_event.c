@@ -17,6 +17,13 @@ static enum answer_kind answer_of(const struct operation *operation)
     return ANSWER_OK;
 }
 
+/* The load's long values are only lists of appends, and would fill a recording. */
+static void set_text(char *to, size_t size, const char *text, bool is_load)
+{
+    operation_event_set_text(to, size, text);
+    if (text != NULL && strlen(text) >= size && !is_load) long_text_keep(text);
+}
+
 struct trace_event history_event(const struct operation *operation, enum trace_kind kind,
                                  uint32_t number)
 {
@@ -25,11 +32,11 @@ struct trace_event history_event(const struct operation *operation, enum trace_k
                                      .value = "" };
     if (kind == TRACE_ANSWERED) brief.answer = (uint8_t)answer_of(operation);
 
-    operation_event_set_text(brief.key, sizeof(brief.key), operation->key);
-    operation_event_set_text(brief.value, sizeof(brief.value), operation->value);
-    operation_event_set_text(brief.expected, sizeof(brief.expected), operation->expect);
+    set_text(brief.key, sizeof(brief.key), operation->key, operation->is_load);
+    set_text(brief.value, sizeof(brief.value), operation->value, operation->is_load);
+    set_text(brief.expected, sizeof(brief.expected), operation->expect, operation->is_load);
     if (brief.answer == ANSWER_VALUE)
-        operation_event_set_text(brief.output, sizeof(brief.output), operation->output);
+        set_text(brief.output, sizeof(brief.output), operation->output, operation->is_load);
 
     struct trace_event event = { .kind = (uint16_t)kind, .extra = number };
     operation_event_encode(&event, &brief);

@@ -5,7 +5,6 @@
 #include "base/character.h"
 #include "base/text.h"
 #include "base/words/operation_bar.h"
-#include "base/words/operation_text.h"
 #include "check/history/client_record.h"
 #include "check/history/history_attempts.h"
 #include "check/history/history_event.h"
@@ -30,22 +29,29 @@ struct report {
 static void write_text(const struct report *report, const char *text)
 {
     FILE *file = report->file;
-    char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
+    char shown[LONG_TEXT_MAX + 1], word[4 * LONG_TEXT_MAX + 3];
     size_t length = strlen(text);
-    bool fits = length <= VALUE_SHOWN;
-    snprintf(begin, sizeof(begin), "%.*s",
-             fits ? VALUE_SHOWN : (int)utf8_whole_length(text, VALUE_SHOWN - 16), text);
+    bool fits = length <= LONG_TEXT_MAX;
+    long_text_shorten(shown, fits ? sizeof(shown) : VALUE_SHOWN + 1, text);
 
     if (report->history->has_literals && text[0] == '"') {
-        snprintf(word, sizeof(word), "%s", begin);
+        snprintf(word, sizeof(word), "%s", shown);
         text_sanitize(word, sizeof(word));
     } else {
-        word_print(begin, word, sizeof(word));
+        word_print(shown, word, sizeof(word));
     }
 
-    if (fits && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
+    bool needs_quotes = strpbrk(word, ";,.:") != NULL || strcmp(word, "nil") == 0;
+    if (fits && word[0] != '"' && needs_quotes) fprintf(file, " \"%s\"", word);
     else if (fits) fprintf(file, " %s", word);
-    else fprintf(file, " %s...(%zu bytes)", word, length);
+    else fprintf(file, " %s (%zu bytes)", word, length);
+}
+
+/* Write a value of a write, which a file may give as nil. */
+static void write_argument(const struct report *report, const char *text)
+{
+    if (text != NULL) write_text(report, text);
+    else fprintf(report->file, " nil");
 }
 
 /* Write " line 3", or " operation 3" if the history does not come from a file. */
@@ -68,12 +74,17 @@ static void write_time(const struct report *report, uint64_t time_ns)
                 (double)since_ns / 1e9);
 }
 
+static bool has_value(const struct operation *operation)
+{
+    return operation->op != OPERATION_GET && operation->op != OPERATION_DEL;
+}
+
 static void write_request(const struct report *report, const struct operation *operation)
 {
     fprintf(report->file, "%s", operation_name(operation->op));
     write_text(report, operation->key);
-    if (operation->expect != NULL) write_text(report, operation->expect);
-    if (operation->value != NULL) write_text(report, operation->value);
+    if (operation->op == OPERATION_CAS) write_argument(report, operation->expect);
+    if (has_value(operation)) write_argument(report, operation->value);
 }
 
 /* Write when the operation returned, if the user can find this time in the recording. */
@@ -164,39 +175,85 @@ static struct operation_bar bar_of(const struct operation *operation)
     return bar;
 }
 
-/* Draw the last `max` (up to BARS_MAX) operations of the counterexample, if it has several. */
-static void draw_bars(struct out *out, const struct history *history,
-                      const struct linearizable_result *result, size_t max)
+enum { BAR_COLUMNS = 24, ROW_BYTES = 4 * LONG_TEXT_MAX };
+struct bar_row {
+    struct operation_bar bar;
+    char request[ROW_BYTES], answer[ROW_BYTES];
+};
+
+static void add_word(struct out *out, const char *text, size_t limit)
 {
-    enum { BAR_COLUMNS = 24 };
-    size_t count = MIN_OF(result->counterexample_count, max);
+    char shown[LONG_TEXT_MAX + 1] = "nil";
+    if (text != NULL) long_text_shorten(shown, limit + 1, text);
+    text_sanitize(shown, sizeof(shown));
+
+    bool is_like_nil = text != NULL && strcmp(text, "nil") == 0;
+    bool needs_quotes = shown[0] == '\0' || strpbrk(shown, " ;,:") != NULL || is_like_nil;
+    out_add(out, needs_quotes ? " \"%s\"" : " %s", shown);
+}
+
+/* Give each key and value at most `limit` bytes. */
+static struct bar_row row_of(const struct operation *operation, size_t limit, bool is_wrong)
+{
+    struct bar_row row = { .bar = bar_of(operation) };
+    struct out request = { row.request, ROW_BYTES, 0 }, answer = { row.answer, ROW_BYTES, 0 };
+    out_add(&request, "%s", operation_name(operation->op));
+    add_word(&request, operation->key, limit);
+    if (operation->op == OPERATION_CAS) add_word(&request, operation->expect, limit);
+    if (has_value(operation)) add_word(&request, operation->value, limit);
+    if (operation->peer != 0) out_add(&request, " on %u", operation->peer);
+
+    char output[LONG_TEXT_MAX + 1] = "";
+    if (operation_event_decode(&row.bar.answer).answer == ANSWER_VALUE)
+        long_text_shorten(output, limit + 1, operation->output);
+    text_sanitize(output, sizeof(output));
+
+    if (output[0] != '\0') out_add(&answer, "%s", output);
+    else operation_bar_add_answer(&answer, &row.bar);
+    if (is_wrong) out_add(&answer, " (wrong)");
+    return row;
+}
+
+/* Fill the rows with the longest words that a terminal has room for. Return the requests' width. */
+static int fit_rows(struct bar_row *rows, size_t count, const struct history *history,
+                    const struct linearizable_result *result)
+{
+    enum { TEXT_COLUMNS = 72 - BAR_COLUMNS - 6, WORD_BYTES_MIN = 14 };
     const size_t *indexes = result->counterexample + result->counterexample_count - count;
+
+    for (size_t limit = TEXT_COLUMNS;; limit--) {
+        int request_width = 0, answer_width = 0;
+        for (size_t i = 0; i < count; i++) {
+            const struct operation *operation = &history->operations[indexes[i]];
+            rows[i] = row_of(operation, limit, operation == result->reason.suspect);
+            request_width = MAX_OF(request_width, text_width(rows[i].request));
+            answer_width = MAX_OF(answer_width, text_width(rows[i].answer));
+        }
+        if (request_width + answer_width <= TEXT_COLUMNS || limit == WORD_BYTES_MIN)
+            return request_width;
+    }
+}
+
+/* Draw the counterexample if it has several operations. */
+static void draw_bars(struct out *out, const struct history *history,
+                      const struct linearizable_result *result)
+{
+    size_t count = MIN_OF(result->counterexample_count, (size_t)BARS_MAX);
+    size_t omitted = result->counterexample_count - count;
     if (count < 2) return;
 
-    struct operation_bar bars[BARS_MAX];
+    struct bar_row rows[BARS_MAX];
     struct bar_axis axis = { 0 };
-    char requests[BARS_MAX][64];
-    int width = 0;
-    for (size_t i = 0; i < count; i++) {
-        bars[i] = bar_of(&history->operations[indexes[i]]);
-        bar_axis_add(&axis, &bars[i]);
-
-        struct out request = { requests[i], sizeof(requests[i]), 0 };
-        uint32_t peer = history->operations[indexes[i]].peer;
-        operation_event_describe(&request, &bars[i].call);
-        if (peer != 0) out_add(&request, " on %u", peer);
-        width = MAX_OF(width, text_width(requests[i]));
-    }
+    int width = fit_rows(rows, count, history, result);
+    for (size_t i = 0; i < count; i++) bar_axis_add(&axis, &rows[i].bar);
 
     out_add(out, "from call to answer, not to scale:\n");
-    for (size_t i = 0; i < count; i++) {
-        char cells[BAR_COLUMNS + 1], answer[32];
-        bool is_wrong = &history->operations[indexes[i]] == result->reason.suspect;
-        operation_bar_draw(&bars[i], &axis, BAR_COLUMNS, cells);
-        operation_bar_add_answer(&(struct out){ answer, sizeof(answer), 0 }, &bars[i]);
-
-        out_add(out, "  %s%*s  %s  %s%s\n", requests[i], width - text_width(requests[i]), "", cells,
-                answer, is_wrong ? " (wrong)" : "");
+    if (omitted > 0) out_add(out, "  (%zu earlier operation%s)\n", omitted, omitted > 1 ? "s" : "");
+    for (const struct bar_row *row = rows; row < rows + count; row++) {
+        char cells[BAR_COLUMNS + 1];
+        operation_bar_draw(&row->bar, &axis, BAR_COLUMNS, cells);
+        out_add(out, "  %s%*s  %s  %s\n", row->request, width - text_width(row->request), "", cells,
+                row->answer);
     }
 }
 
@@ -282,6 +339,33 @@ static bool is_seen_by(const struct operation *write, const struct operation *su
     return write->value == suspect->output || write->value == suspect->expect;
 }
 
+/* Return when the wrong answer has arrived. Without a simple reason, that is the last answer. */
+static uint64_t wrong_answer_ns(const struct history *history,
+                                const struct linearizable_result *result)
+{
+    if (result->reason.kind != REASON_NONE) return result->reason.suspect->return_ns;
+
+    uint64_t last_ns = history->origin_ns;
+    for (size_t i = 0; i < result->counterexample_count; i++) {
+        const struct operation *operation = &history->operations[result->counterexample[i]];
+        if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
+    }
+    return last_ns;
+}
+
+/* Return false if a second run of this write cannot have led to the wrong answer. */
+static bool may_explain(const struct operation *write, const struct linearizable_result *result,
+                        uint64_t answer_ns)
+{
+    if (write->op == OPERATION_GET || strcmp(write->key, result->key) != 0) return false;
+    if (write->call_ns > answer_ns) return false;
+
+    const struct operation *suspect = result->reason.suspect;
+    bool is_read = result->reason.kind != REASON_NONE && suspect->op == OPERATION_GET;
+    if (!is_read || write->value == NULL) return true;
+    return suspect->output != NULL && strstr(suspect->output, write->value) != NULL;
+}
+
 /* If a write of the key is in the committed log twice, say so. The wrong answer may come much
  * later, and looks like a stale read. Prefer the write that it shows, or else the latest one. */
 static void write_duplicate(const struct report *report, const struct linearizable_result *result)
@@ -290,10 +374,10 @@ static void write_duplicate(const struct report *report, const struct linearizab
     if (history->record == NULL) return;
 
     const struct operation *duplicate = NULL;
-    uint64_t indexes[2];
+    uint64_t indexes[2], answer_ns = wrong_answer_ns(history, result);
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *write = &history->operations[i];
-        if (write->op == OPERATION_GET || strcmp(write->key, result->key) != 0) continue;
+        if (!may_explain(write, result, answer_ns)) continue;
         if (!client_record_find_duplicate(history->record, write, indexes)) continue;
 
         duplicate = write;
@@ -355,8 +439,7 @@ static void write_contradiction(FILE *file, const struct history *history,
         write_operation(&report, &history->operations[result->counterexample[i]]);
 
     char drawing[DRAWING_BYTES] = "";
-    if (has_bars)
-        draw_bars(&(struct out){ drawing, sizeof(drawing), 0 }, history, result, BARS_MAX);
+    if (has_bars) draw_bars(&(struct out){ drawing, sizeof(drawing), 0 }, history, result);
     fputs(drawing, file);
 
     if (may_be_initial_value(history, &result->reason))
@@ -422,8 +505,7 @@ static struct violation violation_of(const struct history *history,
     fclose(detail);
     add_missing_write(history, result, &violation);
 
-    draw_bars(&(struct out){ violation.drawing, sizeof(violation.drawing), 0 }, history, result,
-              COUNT(violation.operations));
+    draw_bars(&(struct out){ violation.drawing, sizeof(violation.drawing), 0 }, history, result);
 
     if (reason->kind == REASON_OVERWRITTEN || reason->kind == REASON_APPEND_LOST)
         violation.missed_operation = history_number_of(history, reason->other);
@@ -436,15 +518,13 @@ static struct violation violation_of(const struct history *history,
     }
     if (!history->has_origin && !history->is_live) return violation;
 
-    uint64_t last_ns = history->origin_ns;
     for (size_t i = 0; i < result->counterexample_count; i++) {
         const struct operation *operation = &history->operations[result->counterexample[i]];
-        if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
         violation.operations[i % COUNT(violation.operations)] =
             history_number_of(history, operation);
     }
-    if (reason->kind != REASON_NONE) last_ns = reason->suspect->return_ns;
-    if (history->has_origin) violation.answer_ns = last_ns - history->origin_ns;
+    if (history->has_origin)
+        violation.answer_ns = wrong_answer_ns(history, result) - history->origin_ns;
     return violation;
 }
 

@@ -22,6 +22,7 @@ struct recorder {
     bool is_streamed;
     struct trace_event *operations; /* calls and answers, inserted by recorder_end */
     size_t operation_count;
+    uint64_t operation_capacity;
     /* Those events number the operations by their place in the history. This has that number for
      * each number in the clients' record, or is NULL. */
     uint32_t *numbers;

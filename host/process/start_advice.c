@@ -50,6 +50,17 @@ static bool needs_compiler(const char *path)
     return false;
 }
 
+/* The kernel reports a missing interpreter as if the script were missing. */
+static void advise_on_interpreter(struct out *out, char *line)
+{
+    char *interpreter = line + strspn(line, " \t");
+    interpreter[strcspn(interpreter, " \t\r")] = '\0';
+    if (interpreter[0] == '\0' || access(interpreter, F_OK) == 0) return;
+
+    text_make_printable(interpreter);
+    add_command(out, "its first line names an interpreter that does not exist:", "", interpreter);
+}
+
 static void advise_on_program(struct out *out, const char *path)
 {
     struct stat status;
@@ -76,6 +87,7 @@ static void advise_on_program(struct out *out, const char *path)
     if (access(path, X_OK) != 0) add_command(out, "to make it executable: chmod +x", "", path);
     if (is_script && strchr(head, '\r') != NULL)
         add_command(out, "to remove its Windows line ends: sed -i 's/\\r$//'", "", path);
+    if (is_script) advise_on_interpreter(out, head + 2);
     if (!is_script && !is_binary)
         out_add(out, "; a script needs a first line such as #!/usr/bin/env python3");
 }

@@ -71,11 +71,19 @@ static bool is_same_rejection(const struct trace_event *x, const struct trace_ev
     return x->kind == TRACE_VOTE_REJECTED_VOTED && x->voted_for == y->voted_for;
 }
 
+/* Return true if the peer has not appended the first entries of the line, or has also appended
+ * earlier ones. */
+static bool has_other_range(const struct feed_line *line, const struct trace_event *event)
+{
+    if (event->kind != TRACE_APPENDED || event->first_index == line->first_index) return false;
+    return event->first_index < line->first_index || !peer_in(line->appenders, event->self);
+}
+
 /* Return true if the event differs from the line only in its numbers, and has the same term (FD2).
  */
 static bool is_variation(const struct feed_line *line, const struct trace_event *event)
 {
-    if (!is_same_kind(&line->event, event)) return false;
+    if (!is_same_kind(&line->event, event) || has_other_range(line, event)) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
 
     bool is_same_term = line->event.term == event->term;
@@ -130,6 +138,7 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
         line->own_ms[line->event.self] = (uint32_t)(line->event.time_ns / NS_PER_MS);
     line->first_ns = MIN_OF(line->first_ns, event->time_ns);
     line->first_index = MIN_OF(line->first_index, event->first_index);
+    line->appenders |= peer_bit(event->self);
     line->has_variations |= !has_equal_values(&line->event, event);
 
     /* A line for a routine event lists only the peers that have reached its last entry. */
@@ -398,6 +407,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     insert_line(feed, &(struct feed_line){ .event = *event,
                                            .peers = peer_bit(event->self),
                                            .others = trace_others(event),
+                                           .appenders = peer_bit(event->self),
                                            .count = 1,
                                            .ends_candidacy = event->kind == TRACE_BECAME_FOLLOWER,
                                            .answers_old = answers_old_message(feed, event),

@@ -31,6 +31,7 @@ struct feed_line {
     peer_set others;
     uint64_t count;                 /* number of events in this line */
     uint64_t first_ns, first_index; /* the oldest time, and the lowest index of routine events */
+    peer_set appenders;  /* for APPENDED, the peers that have begun with its first entry */
     bool has_variations; /* the events differ in their numbers, which only `event` has kept */
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;

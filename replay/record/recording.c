@@ -1,6 +1,7 @@
 /* replay/record/recording.c - stores events in blocks, each of which begins with a keyframe. */
 #include "replay/record/recording_internal.h"
 
+#include "base/events/long_text.h"
 #include "base/kept_text.h"
 #include "base/words/trace_line.h"
 #include "replay/record/apply_event.h"
@@ -218,6 +219,7 @@ bool recording_omits_noops(const struct recording *recording)
 static void scan_event(struct recording *recording, const struct trace_event *event)
 {
     led_terms_add_event(&recording->led_terms, event);
+    if (event->kind == TRACE_LONG_TEXT) long_text_decode(event);
     if (trace_adds_slot(event, recording->header.slots)) recording->header.slots++;
     /* a user's node reports neither its votes nor its noops */
     if (event->kind == TRACE_BECAME_LEADER && event->votes != 0)

@@ -64,7 +64,7 @@ enum reproducer_part {
     REPRODUCER_FILE_NAME, /* of the plan that the command runs */
     REPRODUCER_PLAN,      /* the contents of that file */
     REPRODUCER_LOG,       /* the text of a live cluster's command log (shm/command_log.h) */
-    REPRODUCER_OPTIONS,   /* that log's options */
+    REPRODUCER_OPTIONS,   /* those of the command, or of that log */
     REPRODUCER_PART_COUNT
 };
 struct recording;

@@ -260,6 +260,21 @@ struct coverage state_coverage(const struct cluster_state *state)
     return sum;
 }
 
+uint32_t state_seen_leader(const struct cluster_state *state)
+{
+    uint32_t leader = PEER_NONE;
+    uint64_t term = 0;
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        struct last_seen seen = state->peer[id].page.seen;
+        if (!state->peer[id].process.alive || !last_seen_is(seen, LEADER) || seen.term <= term)
+            continue;
+
+        leader = id;
+        term = seen.term;
+    }
+    return leader;
+}
+
 bool state_peer_knows(const struct model_peer *peer, enum state_member member)
 {
     return coverage_has(peer_coverage(peer), 1ull << member);

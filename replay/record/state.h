@@ -80,6 +80,8 @@ struct cluster_state {
 void state_derive(struct cluster_state *state);
 /* Return true if leader `id` has a higher term than `other`, or as a server a later claim. */
 bool state_has_newer_claim(const struct cluster_state *state, uint32_t id, uint32_t other);
+/* Return the live node without reports that was last seen to lead the newest term, or 0. */
+uint32_t state_seen_leader(const struct cluster_state *state);
 /* Return false if the peer is a user's node that has not reported `member`. */
 bool state_peer_knows(const struct model_peer *peer, enum state_member member);
 /* Return true if `member` is known for at least one peer. */

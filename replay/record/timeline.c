@@ -31,10 +31,13 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state)
 {
-    const struct model_peer *leader = &state->peer[state->leader];
-    cell->has_leader =
-        state->leader != 0 && !leader->process.paused && leader->page.disk_errno == 0;
-    cell->term = cell->has_leader ? leader->page.term : state->term;
+    bool is_seen = state->leader == PEER_NONE;
+    uint32_t id = is_seen ? state_seen_leader(state) : state->leader;
+    const struct model_peer *leader = &state->peer[id];
+
+    cell->has_leader = id != PEER_NONE && !leader->process.paused && leader->page.disk_errno == 0;
+    if (!cell->has_leader) cell->term = state->term;
+    else cell->term = is_seen ? leader->page.seen.term : leader->page.term;
 }
 
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later)

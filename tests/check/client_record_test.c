@@ -6,6 +6,7 @@
 #include "base/events/operation_event.h"
 #include "base/words/violation_text.h"
 #include "check/history/client_record.h"
+#include "node/entry_text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 
@@ -471,18 +472,21 @@ static const struct spelling_row {
     const char *value, *entry;
 } spelling_rows[] = {
     { "<b>", "put x <b>" },
-    { "a\"b", "put x a\\x22b" },
+    { "a\"b", "put x a\"b" },
     { "a:b", "put x a:b" },
     { "a b", "put x a b" }, /* as examples/raft.py reports it */
     { "a rather long value", "put x \"a rather long value\"" },
-    { "\n\n\n\n\n\n\n\n\n\n\n", "put x \\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a\\x0a..." },
+    { "\n\n\n\n\n\n\n\n\n\n\n", "put x \n\n\n\n\n\n\n\n\n\n\n" },
 };
 
 static void loss_of_odd_value_is_found(void **state)
 {
     const struct spelling_row *row = *state;
     call(1, row->value);
-    append(1, 2, row->entry);
+    struct entry reported = { .kind = ENTRY_TEXT,
+                              .bytes = (uint32_t)strlen(row->entry),
+                              .data = (const uint8_t *)row->entry };
+    append(1, 2, entry_preview(2, &reported).text);
     answer(1, HISTORY_OK);
     commit_other_entry("noop");
     assert_true(has_violation());

@@ -291,7 +291,7 @@ static const struct report_row {
       "not linearizable: cas k 1 2 returned false after put k 1 had succeeded, and no other "
       "operation had changed the key since\n" },
     { "report: a cas that expects an absent key fails although the key is absent",
-      "cas - 2 no @5-6", "not linearizable: cas k 2 returned false, but the key was absent\n" },
+      "cas - 2 no @5-6", "not linearizable: cas k nil 2 returned false, but the key was absent\n" },
     { "report: lost append", "append a @1-2; append b @3-4; append c @5-6; get ac @7-8",
       "not linearizable: get k returned ac after append k b had succeeded\n" },
     { "report: an append that was applied twice", "append a @1-2; append b @3-4; get aba @5-6",

@@ -22,6 +22,8 @@ static const struct exception {
     /* The clients see these. */
     [FAILURE_LINEARIZABILITY] = { .has_no_risk = true, .needs_no_reports = true },
     [FAILURE_DEFINITE_FAILURE] = { .has_no_risk = true, .needs_no_reports = true },
+    /* Only the messages of a user's node break this one. */
+    [FAILURE_ACKNOWLEDGMENT] = { .has_no_mistake = true, .needs_no_reports = true },
     /* These cost only time, and the events show who has caused the election. */
     [FAILURE_LEADER_STABILITY] = { .has_no_risk = true, .has_no_mistake = true },
     [FAILURE_PRE_VOTE] = { .has_no_risk = true, .has_no_mistake = true },

@@ -218,7 +218,7 @@ static int put_heading(FILE *file, const struct chart *chart, int width)
                  failure_title(kind));
     else
         snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", failure_title(kind),
-                 failure_rule_name(kind), failure_text(kind));
+                 violation_rule_name(&chart->violation), failure_text(kind));
     put_paragraph(file, "font-weight=\"bold\"", chart->title, width, &y);
     if (kind == FAILURE_NONE)
         put_paragraph(file, "class=\"quiet\"", "No failure was recorded.", width, &y);

@@ -226,7 +226,8 @@ static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
 }
 
 /* Write the effect of a command whose reply would only echo it, such as "kill 5". */
-static void explain_peers(struct out *out, const struct command_reply *reply)
+static void explain_peers(struct out *out, const struct command_reply *reply,
+                          enum program_kind program)
 {
     static const struct {
         const char *one, *several, *detail;
@@ -245,8 +246,12 @@ static void explain_peers(struct out *out, const struct command_reply *reply)
 
     bool is_single = peer_count(reply->peers) == 1;
     summary_name_peers(out, reply->peers);
-    out_add(out, " %s. %s", is_single ? effects[reply->verb].one : effects[reply->verb].several,
-            effects[reply->verb].detail);
+    out_add(out, " %s.", is_single ? effects[reply->verb].one : effects[reply->verb].several);
+
+    /* Ringside does not know what a user's program stores */
+    bool is_about_disk = reply->verb == VERB_KILL || reply->verb == VERB_RESTART;
+    if (!is_about_disk || !program_has(program, RUNS_PROGRAM))
+        out_add(out, " %s", effects[reply->verb].detail);
 }
 
 /* If a forced timeout may not start an election, say why and return true. */
@@ -319,7 +324,8 @@ static void show_effect(struct view *view, const struct model *model,
 
     char text[MESSAGE_MAX];
     struct out out = { text, sizeof(text), 0 };
-    if (!explain_mere_timeout(&out, reply, &model->cluster)) explain_peers(&out, reply);
+    if (!explain_mere_timeout(&out, reply, &model->cluster))
+        explain_peers(&out, reply, model->cluster.program);
     explain_links(&out, reply, view->last_command, &model->cluster);
 
     view_show_message(view, true, out.length > 0 ? text : reply->text);

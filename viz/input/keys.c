@@ -27,7 +27,7 @@ enum { PAGE = 10 };
 static void select_leader(struct view *view, const struct model *model)
 {
     uint32_t leader = model->cluster.leader;
-    if (leader == PEER_NONE) leader = summary_seen_leader(&model->cluster);
+    if (leader == PEER_NONE) leader = state_seen_leader(&model->cluster);
 
     if (leader == PEER_NONE) view_show_message(view, false, "there is no leader now");
     else view_select_peer(view, model, leader);

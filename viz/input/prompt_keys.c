@@ -22,15 +22,16 @@ static void add_latest_key(struct out *out, const struct client_operations *clie
         struct operation_event operation = operation_event_decode(&client->operation[i].bar.call);
         if (operation.is_load) continue;
 
-        /* an event has only the end of a long key */
-        if (strlen(operation.key) + 1 < sizeof(operation.key)) out_word(out, operation.key);
+        struct long_text key = long_text_restore(operation.key);
+        bool is_whole = strncmp(key.text, "...", 3) != 0;
+        if (is_whole) out_word(out, key.text);
         return;
     }
 }
 
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
 {
-    char start[96];
+    char start[32 + 2 * LONG_TEXT_MAX];
     uint32_t side = verb_is_operation(verb) ? side_suggest(view, &model->cluster) : 0;
     uint32_t leader = side != 0 ? side : summary_reachable_leader(&model->cluster, view->selected);
 

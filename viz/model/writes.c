@@ -168,6 +168,10 @@ static const char *find_obstacle(const struct cluster_state *cluster,
     bool has_failed_disk = cluster->peer[cluster->leader].page.disk_errno != 0;
     if (spread.missing > 0 || is_sole_voter || has_failed_disk) return " for a disk";
 
+    /* copies alone do not commit an entry of an earlier term [R §5.4.2] */
+    const struct status_page *leader = &cluster->peer[cluster->leader].page;
+    if (leader->last_term < leader->term) return " for an entry of the new term";
+
     /* beside "on 5 of 5 peers", missing replies would sound like a contradiction */
     bool is_everywhere = spread.copies == state_voters(cluster, entry->leader);
     return is_everywhere ? " for the commit" : " for replies";

@@ -101,7 +101,10 @@ static void paint_overview(const struct area *area, int y, const struct model *m
                 y = paint_section(area, y, "What the client saw", explanation->step[i].text);
     }
     if (failure_is_rule(kind)) {
-        snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), failure_text(kind));
+        const struct violation *last = recording_violation(model->recording);
+        const char *name =
+            violation_kind(last) == kind ? violation_rule_name(last) : failure_rule_name(kind);
+        snprintf(text, sizeof(text), "%s: %s.", name, failure_text(kind));
         y = paint_section(area, y, "Broken rule", text);
     }
     uint32_t cause = explanation_find_cause(explanation);

@@ -274,7 +274,12 @@ static void add_fields(struct header *header, const struct model *model, const s
         if (view->is_untested) add(header, RANK_ALWAYS, INK_BAR_WARN, "now untested");
         else add_outcome(header, "now", model->recording);
     }
-    add_verdict(header, model, view);
+
+    /* beside the outcome of a whole run that fails, "safe" would read like a contradiction */
+    bool fails_later = view->original != NULL &&
+                       !running_verdict_is_failure(model_verdict(model)) &&
+                       recording_failure(model->recording) != FAILURE_NONE;
+    if (!fails_later) add_verdict(header, model, view);
 
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     bool is_test = model->cluster.page.first_violation.reason == VIOLATION_TEST_FAILED;

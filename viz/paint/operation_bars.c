@@ -12,7 +12,7 @@ enum { BAR_COLUMNS_MAX = 64 };
 
 struct operation_row {
     const struct client_operation *operation;
-    char request[64], answer[64];
+    char request[OPERATION_TEXT_BYTES], answer[LONG_TEXT_MAX + 32];
 };
 
 enum ink ink_of_answer(const struct model *model, const struct client_operation *operation)

@@ -72,7 +72,7 @@ bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
     if (!marks_violation(event, violation)) return false;
 
     enum failure_kind kind = violation_kind(violation);
-    const char *rule = failure_rule_name(kind);
+    const char *rule = violation_rule_name(violation);
     struct out *out = spans_next(spans, (struct span){ 0 });
     if (part == PART_DETAILS && failure_is_rule(kind)) add_point_first(out, violation);
     else if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);

@@ -148,15 +148,17 @@ static void label_period(const struct columns *columns, int begin, int end)
     static const struct {
         const char *before, *after;
         int bar; /* the least number of columns for the bar */
-    } forms[] = { { " term ", " ", 3 }, { " t", " ", 1 }, { "t", "", 1 } };
+    } forms[] = {
+        { " seen term ", " ", 3 }, { " term ", " ", 3 }, { " t", " ", 1 }, { "t", "", 1 }
+    };
     char label[32];
+    bool knows_roles = state_knows(&columns->model->cluster, STATE_ROLE);
     if (!columns->cell[begin].has_leader) {
-        bool knows_roles = state_knows(&columns->model->cluster, STATE_ROLE);
         put_label(columns, begin, end, knows_roles ? " no leader " : " leader unknown ");
         return;
     }
     bool knows_terms = columns->cell[begin].term != 0;
-    for (size_t i = 0; i < COUNT(forms) && knows_terms; i++) {
+    for (size_t i = knows_roles ? 1 : 0; i < COUNT(forms) && knows_terms; i++) {
         snprintf(label, sizeof(label), "%s%" PRIu64 "%s", forms[i].before,
                  columns->cell[begin].term, forms[i].after);
         if (put_label(columns, begin, end - forms[i].bar, label)) return;

@@ -195,7 +195,9 @@ err_t past_load(const char *path, struct recording **recording, bool *is_truncat
     if (err != ERR_OK || recording_end(*recording) > recording_first(*recording)) return err;
     recording_free(*recording);
     *recording = NULL;
-    return err_prefix(err_set(ERR_INPUT, "the recording is empty"), "%s", path);
+    if (*is_truncated)
+        return err_set(ERR_CORRUPT, "%s: the recording is truncated, and has no whole event", path);
+    return err_set(ERR_INPUT, "%s: the recording is empty", path);
 }
 
 uint64_t past_shared_end(const struct recording *first, const struct recording *second)

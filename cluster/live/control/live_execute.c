@@ -2,6 +2,7 @@
  * cluster/live/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live/control/live_execute.h"
 
+#include "base/events/operation_event.h"
 #include "check/history/history_event.h"
 #include "cluster/live/command_logger.h"
 #include "cluster/live/control/live_messages.h"
@@ -363,7 +364,12 @@ static void trace_operation(struct supervisor *supervisor, const struct operatio
     struct trace_event event = history_event(operation, kind, peer_request->operation_number);
     event.time_ns = cluster_now_ns(supervisor->cluster);
     event.other = operation->peer;
-    trace_write(region_trace(supervisor->cluster->region, SUPERVISOR), &event);
+
+    struct trace *trace = region_trace(supervisor->cluster->region, SUPERVISOR);
+    struct trace_event texts[OPERATION_TEXTS_MAX];
+    size_t count = operation_event_long_texts(&event, texts);
+    for (size_t i = 0; i < count; i++) trace_write(trace, &texts[i]);
+    trace_write(trace, &event);
 }
 
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,

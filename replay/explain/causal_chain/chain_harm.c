@@ -90,7 +90,7 @@ void chain_explain_failure(struct out *out, const struct chain_walk *walk,
     summary_add_sentence(out, text);
 
     chain_add_lost_write(out, walk, "The write");
-    if (failure_is_rule(kind)) out_add(out, " %s is broken.", failure_rule_name(kind));
+    if (failure_is_rule(kind)) out_add(out, " %s is broken.", violation_rule_name(violation));
 }
 
 /* Return true if the last event of the causal chain commits an entry that another one has

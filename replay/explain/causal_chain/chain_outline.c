@@ -42,6 +42,8 @@
       "The candidate could win and overwrite a committed entry.")                                  \
     X(TRUNCATION, ENTRY_OR_VOTE, 0, UNKNOWN,                                                       \
       "The leader could commit an entry that only a minority has.")                                \
+    X(ACKNOWLEDGMENT, ENTRY_OR_VOTE, 0, UNKNOWN,                                                   \
+      "The leader could commit an entry that only a minority has.")                                \
     X(UNMET_EXPECTATION, PLAN, 0, UNKNOWN, NULL)                                                   \
     X(WRITE_LOST, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                                 \
     X(REQUEST_REJECTED, ENTRY_OR_VOTE, 0, UNKNOWN, NULL)                                           \

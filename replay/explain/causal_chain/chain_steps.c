@@ -284,14 +284,13 @@ static void add_failure(struct story *story)
 {
     const struct recording *recording = story->walk.recording;
     const struct causal_chain *chain = story->walk.chain;
-    enum failure_kind kind = violation_kind(story->violation);
     struct mistake own = { .rule = chain_violated_rule(story->violation) };
     struct out action = { own.action, sizeof(own.action), 0 };
 
     if (repeats_cause(story)) {
         struct explanation_step *cause = &story->steps->step[story->steps->count - 1];
         out_add(&(struct out){ cause->text, sizeof(cause->text), strlen(cause->text) },
-                " %s is broken.", failure_rule_name(kind));
+                " %s is broken.", violation_rule_name(story->violation));
         struct trace_event unsafe = { 0 };
         recording_event(recording, chain->end, &unsafe);
         cause->position = chain->end;
@@ -420,7 +419,8 @@ static bool describe_chain(const struct recording *recording, const struct causa
                            .steps = steps,
                            .harm_key = harm_key };
     char risk[EXPLANATION_TEXT] = "", name[NAME_MAX + 1];
-    const char *harm = recording_harm_file(recording, name) ? name : NULL;
+    bool has_harm = harm_key != HARM_OUT_OF_REACH && recording_harm_file(recording, name);
+    const char *harm = has_harm ? name : NULL;
     uint32_t rival = chain_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, chain);
     bool has_outlook = harm != NULL || rival != 0;
 

@@ -10,6 +10,9 @@
 #include "fault/result/known_mistake.h"
 #include "replay/explain/explanation.h"
 
+/* As `harm_key`, this offers no way to the harm: an export's reader lacks the author's files. */
+constexpr char HARM_OUT_OF_REACH = '\1';
+
 /* Fill `steps` with a summary, if the cause is known, then the main events of the causal chain, the
  * broken rule or the unmet expectation, and what correct Raft does instead. Return false if the
  * recording contains no failure. Unless `harm_key` is 0, offer that key instead of a shell command

@@ -44,7 +44,7 @@ static void add_failure(struct explanation *explanation, const struct recording 
     if (!failure_is_rule(kind)) return;
 
     char demand[EXPLANATION_TEXT];
-    snprintf(demand, sizeof(demand), "%s requires that %s.", failure_rule_name(kind),
+    snprintf(demand, sizeof(demand), "%s requires that %s.", violation_rule_name(violation),
              failure_text(kind));
     explanation_remark(&out, demand);
 }

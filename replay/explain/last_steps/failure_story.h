@@ -11,6 +11,7 @@
 #define REPLAY_EXPLAIN_LAST_STEPS_FAILURE_STORY_H
 
 #include "fault/result/run_result.h"
+#include "replay/explain/causal_chain/chain_steps.h"
 #include "replay/explain/explanation.h"
 
 /* Fill `explanation`, or return false if the recording contains no failure. Unless `harm_key` is 0,

@@ -281,7 +281,7 @@ static void exports_mark_the_chain(void **state)
     text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "2.5s").out;
     assert_contains(text, "<title>causal chain of the failure</title>");
     assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
-    assert_contains(text, ">UNSAFE: invalid leader (Election Safety: ");
+    assert_contains(text, ">UNSAFE: invalid leader (The election rule: ");
 }
 
 static void small_screen_explains_logs_that_differ(void **state)

@@ -2,6 +2,8 @@
  * peers that have stored, committed and applied it. */
 #include "viz/paint/paint.h"
 
+#include "base/character.h"
+#include "base/text_mark.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "viz/view/log_selection.h"
@@ -81,6 +83,37 @@ static void paint_titles(const struct area *area, const struct model *model)
     }
 }
 
+/* Return true if a different command in a nearby row begins with the same `width`. */
+static bool has_twin(const struct entry_texts *texts, const struct preview_entry *entry, int width)
+{
+    enum { NEARBY = 64 };
+    size_t shown = (size_t)text_fit(entry->text, width);
+    for (uint64_t i = entry->index - MIN_OF(entry->index, NEARBY); i < entry->index + NEARBY; i++)
+        for (uint32_t k = 0; k < TEXTS_PER_INDEX; k++) {
+            const struct preview_entry *other = &texts->texts[i % TEXT_INDEXES][k].entry;
+            bool begins_alike = other->index == i && memcmp(other->text, entry->text, shown) == 0;
+            if (begins_alike && strcmp(other->text, entry->text) != 0) return true;
+        }
+    return false;
+}
+
+/* End a command before column `end`, with a mark if two rows would read the same. */
+static void paint_cut(const struct area *cell, int y, int end, const struct preview_entry *entry,
+                      const struct entry_texts *texts)
+{
+    char mark[TEXT_MARK_BYTES + 1] = "";
+    uint32_t hash;
+    if (!text_mark_read(entry->text, &hash)) hash = text_mark_of(entry->text, strlen(entry->text));
+
+    bool has_room = end - COMMAND >= 2 * TEXT_MARK_BYTES;
+    if (has_room && !entry->is_load && has_twin(texts, entry, end - COMMAND - 1))
+        text_mark_add(&(struct out){ mark, sizeof(mark), 0 }, hash);
+
+    int x = end - (int)strlen(mark);
+    put_glyph(cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    put_text(cell, y, x, INK_QUIET, "%s", mark);
+}
+
 static void paint_command(const struct area *area, int y, int x, const struct entry_copies *copies,
                           const struct model *model, const struct view *view)
 {
@@ -104,7 +137,8 @@ static void paint_command(const struct area *area, int y, int x, const struct en
         int end = COMMAND + length + 1;
         put_either(&cell, y, end, INK_QUIET, "(new leader)", "(election)");
     }
-    if (COMMAND + length > x) put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    if (entry != NULL && COMMAND + text_prefix_width(entry->text, (size_t)length) > x)
+        paint_cut(&cell, y, x, entry, model->texts);
 }
 
 static void paint_entry_copies(const struct area *area, int y, const struct entry_copies *copies,
