@@ -56,7 +56,7 @@ static const struct {
     [RULE_VOTE_FOR_NEWER] = { FAILURE_ELECTION_RESTRICTION,
                               STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
     [RULE_KEEP_ENTRIES] = { FAILURE_TRUNCATION, STATE_BIT(ROLE) | STATE_BIT(LOG) },
-    [RULE_TRUE_ACKS] = { FAILURE_STORE_FIRST, STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
+    [RULE_TRUE_ACKS] = { FAILURE_ACKNOWLEDGMENT, STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
 };
 
 #define MESSAGE_GAP_TEXT(name, text) text,
@@ -153,6 +153,32 @@ message_rule_set coverage_wants_message_rules(struct coverage coverage)
     return program_has(coverage.program, DECLARES_TRAITS) ? wanted : 0;
 }
 
+/* Return the same as a sum of runs. */
+static struct message_coverage with_counts(struct message_coverage messages)
+{
+    if (messages.runs > 0) return messages;
+
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
+        messages.checked_runs[rule] = messages.checked >> rule & 1;
+        messages.runs |= messages.checked_runs[rule] > 0 || messages.gaps[rule] != MESSAGE_GAP_NONE;
+    }
+    return messages;
+}
+
+/* The order of the runs must not matter. */
+static void merge_messages(struct message_coverage *sum, struct message_coverage other)
+{
+    *sum = with_counts(*sum);
+    other = with_counts(other);
+
+    sum->checked |= other.checked;
+    sum->runs += other.runs;
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
+        sum->gaps[rule] = MAX_OF(sum->gaps[rule], other.gaps[rule]);
+        sum->checked_runs[rule] += other.checked_runs[rule];
+    }
+}
+
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
     if (program_has(other.program, HAS_PARTS))
@@ -165,11 +191,7 @@ void coverage_merge(struct coverage *sum, struct coverage other)
     sum->is_measured |= other.is_measured;
     sum->disk_gaps |= other.disk_gaps;
     steering_merge(&sum->steering, &other.steering);
-
-    /* the order of the runs must not matter */
-    sum->messages.checked |= other.messages.checked;
-    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
-        sum->messages.gaps[rule] = MAX_OF(sum->messages.gaps[rule], other.messages.gaps[rule]);
+    merge_messages(&sum->messages, other.messages);
 }
 
 /* ---- text ---- */
@@ -233,12 +255,32 @@ static void name_message_rules(struct out *out, message_rule_set set)
                 (set & (set - 1)) != 0 ? ", " : "");
 }
 
+/* Name the rules that the same number of runs have checked together, the most first. */
+static void name_checked_rules(struct out *out, struct message_coverage messages)
+{
+    for (message_rule_set rest = messages.checked; rest != 0;) {
+        uint32_t most = 0;
+        message_rule_set group = 0;
+        for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
+            if (!(rest >> rule & 1) || messages.checked_runs[rule] < most) continue;
+            if (messages.checked_runs[rule] > most) group = 0;
+            most = messages.checked_runs[rule];
+            group |= (message_rule_set)(1u << rule);
+        }
+
+        if (rest != messages.checked) out_add(out, "; ");
+        if (most < messages.runs) out_add(out, "in %u of %u runs ", most, messages.runs);
+        name_message_rules(out, group);
+        rest &= (message_rule_set)~group;
+    }
+}
+
 void coverage_describe_messages(struct out *out, const struct message_coverage *messages)
 {
     if (rules_with_gap(messages, MESSAGE_GAP_NONE) == ALL_MESSAGE_RULES) return;
 
     out_add(out, "checked from messages: %s", messages->checked == 0 ? "no rule" : "");
-    name_message_rules(out, messages->checked);
+    name_checked_rules(out, with_counts(*messages));
     for (enum message_gap gap = MESSAGE_GAP_NONE + 1; gap < MESSAGE_GAP_COUNT; gap++) {
         message_rule_set unchecked = rules_with_gap(messages, gap);
         if (unchecked == 0) continue;
@@ -256,12 +298,21 @@ static void begin_clause(struct out *out)
     if (out->length > 0) out_add(out, "; ");
 }
 
+static bool is_checked_from_messages(struct coverage coverage, const struct rule *rule)
+{
+    for (enum message_rule other = 0; other < MESSAGE_RULE_COUNT; other++)
+        if (message_rules[other].kind == rule->kind && (coverage.messages.checked >> other & 1))
+            return true;
+    return false;
+}
+
 /* Begin a clause with the rules. Return false if there are none. */
 static bool name_rules(struct out *out, struct coverage coverage, enum listing listing)
 {
     bool is_first = true;
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
         if (listing_of(coverage, rule) != listing) continue;
+        if (is_checked_from_messages(coverage, rule)) continue;
 
         if (is_first) begin_clause(out);
         out_add(out, "%s%s", is_first ? "" : ", ", failure_name(rule->kind));
@@ -370,11 +421,24 @@ static json_t *messages_json(const struct message_coverage *messages)
     return object;
 }
 
-static struct message_coverage messages_from_json(const json_t *object)
+static json_t *message_runs_json(struct message_coverage messages)
+{
+    json_t *object = json_pack("{sI}", "all", (json_int_t)messages.runs);
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
+        json_object_set_new(object, failure_name(message_rules[rule].kind),
+                            json_integer(messages.checked_runs[rule]));
+    return object;
+}
+
+static struct message_coverage messages_from_json(const json_t *object, const json_t *runs)
 {
     struct message_coverage messages = { 0 };
+    messages.runs = (uint32_t)json_integer_value(json_object_get(runs, "all"));
+
     for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++) {
-        const json_t *value = json_object_get(object, failure_name(message_rules[rule].kind));
+        const char *name = failure_name(message_rules[rule].kind);
+        const json_t *value = json_object_get(object, name);
+        messages.checked_runs[rule] = (uint32_t)json_integer_value(json_object_get(runs, name));
         if (json_is_true(value)) messages.checked |= (message_rule_set)(1u << rule);
 
         for (enum message_gap gap = 0; gap < MESSAGE_GAP_COUNT && json_is_string(value); gap++)
@@ -404,6 +468,8 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
     json_object_set_new(object, "from_messages", messages_json(&coverage.messages));
+    struct message_coverage counted = with_counts(coverage.messages);
+    if (counted.runs > 0) json_object_set_new(object, "message_runs", message_runs_json(counted));
 
     json_t *faults = json_object();
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
@@ -426,7 +492,8 @@ struct coverage coverage_from_json(const json_t *object)
     struct coverage coverage = { .program = names != NULL ? PROGRAM_NODE : PROGRAM_OWN };
     if (json_is_true(json_object_get(object, "servers"))) coverage.program = PROGRAM_SERVER;
     coverage.is_simulated = json_is_true(json_object_get(object, "simulated"));
-    coverage.messages = messages_from_json(json_object_get(object, "from_messages"));
+    coverage.messages = messages_from_json(json_object_get(object, "from_messages"),
+                                           json_object_get(object, "message_runs"));
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));

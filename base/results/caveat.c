@@ -71,6 +71,7 @@ void caveat_quote(struct caveat_list *list, enum caveat_kind kind, const char *t
     snprintf(key, sizeof(key), "%08x", XXH32(text, strlen(text), 0));
 
     struct caveat caveat = caveat_make(kind, key, text);
+    caveat.is_quoted = true;
     caveat_list_add(list, &caveat);
 }
 

@@ -13,6 +13,7 @@ enum { CAVEATS_MAX = 64, CAVEAT_ID_SIZE = 48, CAVEAT_TEXT_SIZE = 400 };
 struct caveat {
     enum caveat_kind kind;
     enum consequence consequence; /* that of its row, unless the row's traits make it a note */
+    bool is_quoted;               /* by caveat_quote(), so it comes from some of the runs */
     char id[CAVEAT_ID_SIZE];      /* the same in every run, such as "no-effect/4" for line 4 */
     char text[CAVEAT_TEXT_SIZE];  /* one line, from the run with the first seed */
     uint64_t runs, first_seed;    /* both are 0 if it concerns a whole test instead of a run */

@@ -52,6 +52,8 @@ enum message_gap : uint8_t { MESSAGE_GAP_LIST(MESSAGE_GAP_ENUM) MESSAGE_GAP_COUN
 struct message_coverage {
     message_rule_set checked;
     enum message_gap gaps[MESSAGE_RULE_COUNT];
+    /* Only for a sum: the runs that have needed these rules, and those that have checked each. */
+    uint32_t runs, checked_runs[MESSAGE_RULE_COUNT];
 };
 
 /* Turn those of `rules` off that are still checked, and remember why. */

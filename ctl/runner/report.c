@@ -310,9 +310,28 @@ struct coverage report_untested(const struct test_point *point, struct tap *tap)
     return coverage;
 }
 
+/* Under the verdict of a seed, those of other seeds would look like a part of its failure. */
+static void print_own_caveats(const struct test_point *point, struct tap *tap)
+{
+    struct caveat_list own = {};
+    const struct caveat_list *all = &point->totals->caveats;
+    for (const struct caveat *item = all->items; item < all->items + all->count; item++) {
+        bool is_of_runs = item->is_quoted || item->runs > 0;
+        if (!is_of_runs || caveat_list_has_id(&point->outcome->result.caveats, item->id))
+            caveat_list_add(&own, item);
+    }
+    result_print_caveats(&own, NULL, point->totals->runs, tap);
+}
+
 void report_warnings(const struct test_point *point, struct tap *tap)
 {
     const struct totals *totals = point->totals;
+    bool has_failed = summary_verdict(point->summary, totals) == TEST_FAILED;
+    if (has_failed && point->outcome != NULL && !report_is_single_run(point)) {
+        print_own_caveats(point, tap);
+        return;
+    }
+
     const struct caveat *in_verdict = summary_deciding_caveat(point->summary, totals);
     result_print_caveats(&totals->caveats, in_verdict,
                          report_is_single_run(point) ? 0 : totals->runs, tap);

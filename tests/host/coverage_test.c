@@ -1,11 +1,13 @@
 /* tests/host/coverage_test.c - verdicts, expectations and the dashboard claim only what the nodes
  * have reported. */
 #include "base/exit_code.h"
+#include "check/coverage.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
 #include "tests/harness/result.h"
 #include "tests/harness/sizes.h"
 
+#include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -45,8 +47,7 @@ static const struct row {
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
       "unchecked: \"state-machine-safety: the nodes must report `applied`;" },
     { "votes need voted_for", "voted_for", "leader", EXIT_OK,
-      "unchecked: \"election-safety (votes), one-vote, election-restriction, store-first "
-      "(restarts): the nodes must report `voted_for`;" },
+      "unchecked: \"store-first (restarts): the nodes must report `voted_for`;" },
     { "no leader needs roles", "role leader", "no leader", EXIT_INPUT, "not reported `role` (" },
     { "unknown logs are not equal", "entries last", "logs equal", EXIT_INPUT,
       "not reported `last` and `log` (" },
@@ -92,8 +93,8 @@ static void merged_seeds_keep_what_is_unknown(void **state)
                      EXIT_OK);
 
     struct output merged = RUN_WITH_RESULT("sim", "-v", "--merge", json);
-    assert_contains(merged.out, "\"leader-completeness, state-machine-safety, commit-durability, "
-                                "commit-quorum: the nodes must report `commit` and `applied`;");
+    assert_contains(merged.out, "\"leader-completeness, state-machine-safety, commit-durability: "
+                                "the nodes must report `commit` and `applied`;");
     assert_true(json_is_null(result_find("counts.commits")));
 }
 
@@ -180,10 +181,30 @@ static void status_without_reports_has_unknown_numbers(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
+static void rules_from_messages_count_their_runs(void **state)
+{
+    UNUSED(state);
+    struct coverage run = { .program = PROGRAM_NODE }, sum = {};
+    run.messages.checked = RULE_BIT(OWN_VOTE) | RULE_BIT(MAJORITY_COMMIT);
+    coverage_merge(&sum, run);
+    message_coverage_drop(&run.messages, RULE_BIT(MAJORITY_COMMIT), MESSAGE_GAP_OPAQUE);
+    coverage_merge(&sum, run);
+
+    json_t *shard = json_object();
+    coverage_to_json(sum, shard);
+    coverage_merge(&run, coverage_from_json(shard));
+    json_decref(shard);
+
+    char text[COVERAGE_TEXT] = "";
+    coverage_describe_messages(&(struct out){ text, sizeof(text), 0 }, &run.messages);
+    assert_string_equal(text, "checked from messages: one-vote; in 1 of 3 runs commit-quorum");
+}
+
 #define NODE_TEST(test) cmocka_unit_test_setup_teardown(test, open_sandbox, close_sandbox)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rules_from_messages_count_their_runs),
         NODE_TEST(unknown_commits_are_not_0),
         NODE_TEST(merged_seeds_keep_what_is_unknown),
         NODE_TEST(run_without_reports_has_unknown_numbers),
