@@ -3,6 +3,7 @@
 
 #include "base/memory_check.h"
 #include "base/process/spawn.h"
+#include "base/words/violation_text.h"
 #include "host/shared/node_files.h"
 #include "replay/plan/plan_writer.h"
 
@@ -63,19 +64,24 @@ static void run_until(struct trial *trial, uint64_t deadline_ns)
 static enum trial_outcome compare(const struct recording *recording, json_t *report)
 {
     int is_complete, is_unsafe;
-    const char *name;
+    const char *name, *sentence;
     json_t *failures;
     if (json_unpack(report, "{sb,so}", "complete", &is_complete, "failures", &failures) != 0)
         return TRIAL_UNFINISHED;
 
     bool has_failed = plan_writer_has_failed(recording);
-    if (json_unpack(failures, "[{sb,ss}]", "safety", &is_unsafe, "invariant", &name) != 0) {
+    if (json_unpack(failures, "[{sb,ss,ss}]", "safety", &is_unsafe, "invariant", &name, "failure",
+                    &sentence) != 0) {
         if (!is_complete) return TRIAL_UNFINISHED;
         return has_failed ? TRIAL_DIFFERS : TRIAL_SAME;
     }
 
-    if (has_failed && failure_find(name) == plan_writer_failure(recording)) return TRIAL_SAME;
-    return is_unsafe ? TRIAL_UNSAFE : TRIAL_UNMET;
+    if (!has_failed || failure_find(name) != plan_writer_failure(recording))
+        return is_unsafe ? TRIAL_UNSAFE : TRIAL_UNMET;
+
+    /* the same story has the same sentence */
+    struct violation_text recorded = violation_describe(recording_violation(recording));
+    return strstr(sentence, recorded.text) != NULL ? TRIAL_SAME : TRIAL_RELATED;
 }
 
 enum trial_outcome program_trial_run(const struct recording *recording, const char *directory,

@@ -88,21 +88,29 @@ static void list_omissions(const struct recording *recording, const struct plan 
 
 #define OTHER_SEED "the failure came back only with another seed, which the plan has"
 
-/* Return the plan if it repeats the run, or else NULL. */
-static char *try_style(const struct recording *recording, const struct plan *commands,
-                       struct plan_style style, uint64_t deadline_ns)
+/* The best plan so far for Ringside's own Raft. */
+struct finding {
+    char *text; /* NULL if no plan has been at least TRIAL_RELATED */
+    bool is_same, has_other_seed;
+};
+
+/* Keep the plan if it is better than `best`. Return true if it is kept. */
+static bool try_style(const struct recording *recording, const struct plan *commands,
+                      struct plan_style style, uint64_t deadline_ns, struct finding *best)
 {
-    if (cpu_now_ns() >= deadline_ns) return NULL;
+    if (best->is_same || cpu_now_ns() >= deadline_ns) return false;
 
     char *text = plan_writer_print(recording, commands, style);
-    if (trial_run(recording, text, deadline_ns) == TRIAL_SAME) return text;
+    enum trial_outcome outcome = trial_run(recording, text, deadline_ns);
+    bool is_better = outcome == TRIAL_SAME || (outcome == TRIAL_RELATED && best->text == NULL);
 
-    free(text);
-    return NULL;
+    free(is_better ? best->text : text);
+    if (is_better) *best = (struct finding){ text, .is_same = outcome == TRIAL_SAME };
+    return is_better;
 }
 
-static char *find_exact_plan(const struct recording *recording, const struct plan *commands,
-                             uint64_t deadline_ns)
+static void find_exact_plan(const struct recording *recording, const struct plan *commands,
+                            uint64_t deadline_ns, struct finding *best)
 {
     static const struct plan_style styles[] = {
         { .is_exact = true, .guesses_values = true },
@@ -121,21 +129,22 @@ static char *find_exact_plan(const struct recording *recording, const struct pla
             style.grain_ns = times[k].grain_ms * NS_PER_MS;
             style.early_ns = times[k].early_ms * NS_PER_MS;
 
-            char *text = try_style(recording, commands, style, deadline_ns);
-            if (text != NULL) return text;
+            try_style(recording, commands, style, deadline_ns, best);
         }
-    return NULL;
 }
 
 /* A test of a bug must fail, even if that takes other timeouts than those of the recording. */
-static char *find_failing_seed(const struct recording *recording, const struct plan *commands,
-                               uint64_t deadline_ns)
+static void find_failing_seed(const struct recording *recording, const struct plan *commands,
+                              uint64_t deadline_ns, struct finding *best)
 {
     struct plan reseeded = *commands; /* it shares the steps */
-    char *text = NULL;
-    for (reseeded.seed = 1; reseeded.seed <= SEEDS_MAX && text == NULL; reseeded.seed++)
-        text = try_style(recording, &reseeded, loose_style, deadline_ns);
-    return text;
+    for (reseeded.seed = 1; reseeded.seed <= SEEDS_MAX && best->text == NULL; reseeded.seed++)
+        best->has_other_seed = try_style(recording, &reseeded, loose_style, deadline_ns, best);
+}
+
+static bool is_repeated(enum trial_outcome outcome)
+{
+    return outcome == TRIAL_SAME || outcome == TRIAL_RELATED;
 }
 
 /* Return the best plan for Ringside's own Raft. */
@@ -151,28 +160,33 @@ static char *search(const struct recording *recording, const struct plan *comman
     };
     uint64_t deadline_ns = cpu_now_ns() + SEARCH_CPU_NS;
     bool is_unsafe = failure_is_rule(recording_failure(recording));
-    char *loose = plan_writer_print(recording, commands, loose_style), *better = NULL;
+    char *loose = plan_writer_print(recording, commands, loose_style);
+    struct finding best = {};
     enum trial_outcome outcome = trial_run(recording, loose, deadline_ns);
 
     struct settings settings = commands->settings;
     preset_apply_seed(&settings, commands->seed);
     if (preset_repeats_elections(&settings))
-        better = find_exact_plan(recording, commands, deadline_ns);
+        find_exact_plan(recording, commands, deadline_ns, &best);
+    if (outcome == TRIAL_SAME && is_unsafe)
+        try_style(recording, commands, loose_style, TIME_NEVER, &best);
 
     bool misses_bug = is_unsafe && (outcome == TRIAL_DIFFERS || outcome == TRIAL_UNMET);
-    if (better == NULL && misses_bug) {
-        better = find_failing_seed(recording, commands, deadline_ns);
-        add_caveat(saved, true,
-                   better != NULL ? OTHER_SEED
-                                  : "the failure did not come back in sim; try ringside run");
-    } else if (better == NULL) {
-        add_caveat(saved, outcome != TRIAL_SAME && outcome != TRIAL_SIMILAR, outcomes[outcome]);
-    }
-    saved->repeats_failure = is_unsafe && (better != NULL || outcome == TRIAL_SAME);
-    if (better == NULL) return loose;
+    if (misses_bug) find_failing_seed(recording, commands, deadline_ns, &best);
 
-    free(loose);
-    return better;
+    if (best.text != NULL) {
+        free(loose);
+        saved->repeats_failure = is_unsafe;
+        add_caveat(saved, best.has_other_seed, OTHER_SEED);
+        saved->has_other_story = !best.is_same;
+        return best.text;
+    }
+
+    saved->repeats_failure = saved->has_other_story = outcome == TRIAL_RELATED;
+    add_caveat(saved, !is_repeated(outcome) && outcome != TRIAL_SIMILAR,
+               misses_bug ? "the failure did not come back in sim; try ringside run"
+                          : outcomes[outcome]);
+    return loose;
 }
 
 /* Return the plan for a user's program. That chooses its own timeouts, so no times are exact. */
@@ -189,16 +203,19 @@ static char *search_with_program(const struct recording *recording, const struct
     bool has_failed = plan_writer_has_failed(recording);
     char *text = plan_writer_print(recording, commands, loose_style);
     enum trial_outcome outcome = program_trial_run(recording, directory, text, deadline_ns);
-    saved->repeats_failure = has_failed && outcome == TRIAL_SAME;
-    if (outcome == TRIAL_SAME) return text;
+    saved->repeats_failure = has_failed && is_repeated(outcome);
+    saved->has_other_story = outcome == TRIAL_RELATED;
+    if (is_repeated(outcome)) return text;
 
     struct plan reseeded = *commands; /* it shares the steps */
     bool tries_seeds = has_failed && outcome != TRIAL_UNFINISHED;
     for (reseeded.seed = 1; tries_seeds && reseeded.seed <= PROGRAM_SEEDS_MAX; reseeded.seed++) {
         char *other = plan_writer_print(recording, &reseeded, loose_style);
-        if (program_trial_run(recording, directory, other, deadline_ns) == TRIAL_SAME) {
+        enum trial_outcome later = program_trial_run(recording, directory, other, deadline_ns);
+        if (is_repeated(later)) {
             saved->repeats_failure = true;
             add_caveat(saved, true, OTHER_SEED);
+            saved->has_other_story = later == TRIAL_RELATED;
             free(text);
             return other;
         }
@@ -244,6 +261,8 @@ static err_t make_plan(const struct recording *recording, const char *live_direc
     enum program_kind program = state_coverage(state).program;
     bool knows_timeouts = program_has(program, OBEYS_SETTINGS);
     *text = find_plan(recording, &commands, live_directory, saved);
+    add_caveat(saved, saved->has_other_story,
+               "in sim, the same rule breaks, but the peers, terms or entries differ");
     bool is_quick_to_try = knows_timeouts && state->time_ns <= TRIED_RUN_NS;
     *text = optional_faults_choose(*text, is_quick_to_try);
     list_omissions(recording, &commands, saved);
@@ -313,14 +332,8 @@ bool saved_plan_add_program(const struct recording *recording, struct out *out)
     enum program_kind program = recording_get_header(recording)->program;
     if (!program_has(program, RUNS_PROGRAM) || program_has(program, NEEDS_REAL_TIME)) return false;
 
-    /* in the command of a plan, they stand between the seed and the plan's name */
-    char option[32], text[sizeof(((struct saved_plan *)NULL)->program)];
-    snprintf(option, sizeof(option), " --%s ", program_rows[program].option);
-    const char *first = strstr(recording_reproducer(recording, REPRODUCER_COMMAND), option);
-    if (first != NULL)
-        snprintf(text, sizeof(text), "%.*s", (int)(strrchr(first, ' ') - first), first);
-    else snprintf(text, sizeof(text), "%s", recording_reproducer(recording, REPRODUCER_OPTIONS));
-
+    char text[sizeof(((struct saved_plan *)NULL)->program)];
+    snprintf(text, sizeof(text), "%s", recording_reproducer(recording, REPRODUCER_OPTIONS));
     text_sanitize(text, sizeof(text));
     out_add(out, "%s", text);
     return text[0] != '\0';

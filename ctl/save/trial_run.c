@@ -91,6 +91,26 @@ static enum trial_outcome compare_runs(const struct recording *recording,
     return meets_same_leaders && has_same_entries ? TRIAL_SIMILAR : TRIAL_DIFFERS;
 }
 
+/* The detail names further peers, such as the one that has cast an old vote. */
+static enum trial_outcome compare_violations(const struct violation *recorded,
+                                             const struct violation *simulated)
+{
+    if (violation_kind(simulated) != violation_kind(recorded)) return TRIAL_UNSAFE;
+    if (simulated->peer != recorded->peer) return TRIAL_RELATED;
+
+    /* the simulator sees more, and may catch the same step with another check */
+    if (simulated->reason != recorded->reason) {
+        bool both_name_other = simulated->other != PEER_NONE && recorded->other != PEER_NONE;
+        return both_name_other && simulated->other != recorded->other ? TRIAL_RELATED : TRIAL_SAME;
+    }
+
+    bool has_same_votes =
+        simulated->vote == recorded->vote && simulated->other_vote == recorded->other_vote;
+    bool has_same_peers = simulated->other == recorded->other && has_same_votes;
+    bool is_same = has_same_peers && strcmp(simulated->detail, recorded->detail) == 0;
+    return is_same ? TRIAL_SAME : TRIAL_RELATED;
+}
+
 enum trial_outcome trial_run(const struct recording *recording, const char *text,
                              uint64_t deadline_ns)
 {
@@ -123,7 +143,7 @@ enum trial_outcome trial_run(const struct recording *recording, const char *text
     enum failure_kind failure = recording_failure(recording);
     if (result.end == PLAN_RUNNING) return TRIAL_UNFINISHED;
     if (result.end == PLAN_UNSAFE)
-        return violation_kind(&result.violation) == failure ? TRIAL_SAME : TRIAL_UNSAFE;
+        return compare_violations(recording_violation(recording), &result.violation);
     if (result.end != PLAN_DONE) return TRIAL_UNMET;
 
     return failure_is_rule(failure) ? TRIAL_DIFFERS : compare_runs(recording, &simulated, has_load);

@@ -1,7 +1,7 @@
 /* ctl/save/trial_run.h - simulates a plan, and compares the run with a recording.
  * Owns   what "the same run" means: the same peers lead the same terms, they append entries with
  *        the same indexes and commands, and each peer's log ends with the same one. After a
- *        violation, only the broken rule must be the same.
+ *        violation, only the broken rule and its peers must be the same.
  * Leaves the choice of plans to ctl/save/saved_plan.h. */
 #ifndef CTL_SAVE_TRIAL_RUN_H
 #define CTL_SAVE_TRIAL_RUN_H
@@ -13,6 +13,7 @@ enum trial_outcome {
     TRIAL_SIMILAR,   /* it passes, and each command has met the same leader */
     TRIAL_DIFFERS,   /* the plan passes, but it is not the same run */
     TRIAL_UNMET,     /* one of its lines fails */
+    TRIAL_RELATED,   /* it breaks the same rule, but on other peers or in another way */
     TRIAL_UNSAFE,    /* it breaks a rule that the recorded run has not broken */
     TRIAL_UNFINISHED /* the time has run out */
 };

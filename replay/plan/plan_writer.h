@@ -13,9 +13,8 @@ struct saved_plan {
     char program[4096];      /* the options with which `play` can change the run, or "" */
     const char *caveats[16]; /* static clauses on what may not repeat; the gravest comes first */
     size_t caveat_count;
-    bool
-        /* the run has failed, and the plan has been seen to fail in the same way */
-        repeats_failure;
+    bool repeats_failure; /* the run has failed, and the plan has been seen to break that rule */
+    bool has_other_story; /* but its verdict is not that of the run */
 };
 
 struct plan_style {

@@ -230,7 +230,7 @@ static void pictures_match_the_program(void **state)
 static void terminal_shows_what_the_transcripts_do(void **state)
 {
     UNUSED(state);
-    static const char *const kinds[] = { "own", "node" };
+    static const char *const kinds[] = { "own", "node", "words" };
     for (size_t i = 0; i < COUNT(kinds); i++) {
         char line[1024];
         snprintf(line, sizeof(line), "tests/harness/transcript.py '%s' tests/ctl/terminal/%s.md",

@@ -43,6 +43,12 @@ static const char *find_in_command(const struct shell_word *word, const struct s
     return interpreter;
 }
 
+bool program_file_is_launcher(const char *word)
+{
+    bool is_option = fnmatch("@(run|-jar|-[a-zA-Z])", word, FNM_EXTMATCH) == 0;
+    return is_option || (!is_assignment(word) && matches(INTERPRETERS, word));
+}
+
 /* Earlier commands prepare the last one, as in `make && ./node`. */
 const char *program_file_find(const struct shell_words *words)
 {

@@ -9,5 +9,7 @@
 
 /* Return the text of one of the words, which may include folders, or NULL if none fits. */
 const char *program_file_find(const struct shell_words *words);
+/* Return true for an interpreter, and for those of its options that cannot hold a secret. */
+bool program_file_is_launcher(const char *word);
 
 #endif

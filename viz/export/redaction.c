@@ -6,6 +6,7 @@
 #include "viz/export/program_file.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,7 +37,13 @@ static void add_secret(struct redaction *redaction, const char *text, size_t len
     redaction->secrets[redaction->secret_count++] = xstrndup(text, length);
 }
 
-/* Of `program`, which is one of the words or NULL, only the folder is secret. */
+/* Such a path names nothing outside of the author's project. */
+static bool is_in_project(const char *path)
+{
+    return fnmatch("@([/~]*|*..*|*[$`]*)", path, FNM_EXTMATCH) != 0;
+}
+
+/* Of `program`, which is one of the words or NULL, only a folder outside the project is secret. */
 static void add_secrets(struct redaction *redaction, const struct shell_words *words,
                         const char *program)
 {
@@ -44,7 +51,8 @@ static void add_secrets(struct redaction *redaction, const struct shell_words *w
         const char *text = words->items[i].text, *sign = strchr(text, '=');
         if (text == program) {
             const char *slash = strrchr(text, '/');
-            if (slash != NULL) add_secret(redaction, text, (size_t)(slash - text));
+            if (slash != NULL && !is_in_project(text))
+                add_secret(redaction, text, (size_t)(slash - text));
             continue;
         }
 
@@ -53,13 +61,34 @@ static void add_secrets(struct redaction *redaction, const struct shell_words *w
     }
 }
 
+/* Keep the words that start the program, and mark all others with OMITTED. */
 static void add_program(struct redaction *redaction, struct out *out, const char *command)
 {
     struct shell_words words = shell_words_split(command);
     const char *program = program_file_find(&words);
     add_secrets(redaction, &words, program);
 
-    out_shell_word(out, program != NULL ? basename(program) : "PROGRAM");
+    char text[COMMAND_BYTES] = "";
+    struct out kept = { text, sizeof(text), 0 };
+    bool is_omitting = false, is_before = true;
+    for (size_t i = 0; i < words.count && program != NULL; i++) {
+        const char *word = words.items[i].text;
+        bool is_shown = word == program || (is_before && program_file_is_launcher(word));
+        if (word == program) is_before = false;
+        if (!is_shown && is_omitting) continue;
+
+        is_omitting = !is_shown;
+        if (kept.length > 0) out_add(&kept, " ");
+        if (!is_shown) out_add(&kept, OMITTED);
+        else if (is_in_project(word)) out_shell_word(&kept, word);
+        else if (word != program) out_shell_word(&kept, basename(word));
+        else {
+            out_add(&kept, "DIR/");
+            out_shell_word(&kept, basename(word));
+        }
+    }
+
+    out_shell_command(out, program != NULL ? text : "PROGRAM");
     shell_words_free(&words);
 }
 
@@ -80,7 +109,9 @@ static void add_word(struct redaction *redaction, struct out *out, const char *p
                      const char *word)
 {
     enum program_kind kind = kind_of_option(previous);
-    if (program_has(kind, IS_BUILT)) {
+    if (program_has(kind, IS_BUILT) && is_in_project(word)) {
+        out_shell_word(out, word);
+    } else if (program_has(kind, IS_BUILT)) {
         add_secret(redaction, word, strlen(word));
         out_add(out, "DIR");
     } else if (program_has(kind, RUNS_PROGRAM)) {

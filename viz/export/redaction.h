@@ -19,7 +19,8 @@ struct redaction;
 struct redaction *redaction_new(const struct recording *recording);
 void redaction_free(struct redaction *redaction);
 
-/* Return the command that repeats the run, with only the file of the program, or "". */
+/* Return the command that repeats the run, or "". Of a user's program, it has only the
+ * interpreter and the file. */
 const char *redaction_command(const struct redaction *redaction);
 /* In a text that may quote a user's program, shorten paths to file names, and replace the command's
  * other words with "...". The text does not grow. Very short words stay, because they would also

@@ -46,7 +46,9 @@ static err_t save_plan(struct view *view, const struct viz_options *options,
     out_add(&command, "%s", saved.command + strcspn(saved.command, " "));
 
     out_add(message, "saved");
-    if (saved.repeats_failure) out_add(message, ", and the failure came back in sim");
+    if (saved.repeats_failure)
+        out_add(message, ", and the failure came back in sim%s",
+                saved.has_other_story ? ", but differs" : "");
     else if (saved.caveat_count > 0) out_add(message, ", but %s", saved.caveats[0]);
     if (!saved.repeats_failure && saved.caveat_count > 1) out_add(message, " (more notes inside)");
 

@@ -1,10 +1,12 @@
 /* tests/ctl/save/saved_plan_test.c - what a user did to a live cluster becomes a test. */
 #include "ctl/save/saved_plan.h"
+#include "ctl/save/trial_run.h"
 #include "shm/command_log.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/result.h"
 #include "tests/harness/sizes.h"
+#include "tests/harness/viz/stories.h"
 #include "tests/harness/viz/terminal.h"
 
 #include <limits.h>
@@ -510,6 +512,23 @@ static void seed_gives_the_same_timeouts_in_both_worlds(void **state)
     assert_passes(RUN("sim", sandbox_file("b.plan", WATCH "at 1.8s expect leader 2\n")));
 }
 
+#define OLD_VOTE(dead)                                                                             \
+    "cluster 3 preset hand\nkill " dead "\ndelay 600ms on 2 3 > 1\ntimeout 1\nwait 300ms\n"        \
+    "cut 1 > 2 3\ntimeout 1\nwait 1s\n"
+
+static void failure_of_another_peer_is_not_the_same(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "stale-vote-reply", "--no-shrink", "--record", path,
+        sandbox_file("a.plan", OLD_VOTE("3")));
+
+    struct recording *recording = load_recording(path);
+    assert_int_equal(trial_run(recording, OLD_VOTE("3"), TIME_NEVER), TRIAL_SAME);
+    assert_int_equal(trial_run(recording, OLD_VOTE("2"), TIME_NEVER), TRIAL_RELATED);
+    recording_free(recording);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -520,6 +539,7 @@ int main(void)
         IN_SANDBOX(refused_commands_have_no_effect),
         IN_SANDBOX(plan_that_ends_with_a_hold_passes),
         IN_SANDBOX_FAILED(stale_vote_built_by_hand_is_repeated),
+        IN_SANDBOX_FAILED(failure_of_another_peer_is_not_the_same),
         IN_SANDBOX(plan_of_a_node_names_roles),
         IN_SANDBOX(one_of_several_dead_peers_gets_a_name),
         IN_SANDBOX_FAILED(early_ok_fails_and_its_plan_is_tried),

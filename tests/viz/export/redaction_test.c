@@ -24,20 +24,25 @@ static struct recording *recording_of(const char *option, const char *value)
 static const struct command_row {
     const char *value, *option, *shown;
 } commands[] = {
-    { "./raft.py", "--node", "raft.py" },
-    { "TOKEN=x python3 -u /home/me/raft.py --key y.py", "--node", "raft.py" },
-    { "A='x y' B=\"z ./w\" C=a\\ b ./node", "--node", "node" },
-    { "A=$(cat /x/key; echo ') z') B=`cat y` ./mine", "--node", "mine" },
-    { "cd /home/me && make -s && exec bin/raft secret.py 2>>log | tee x", "--node", "raft" },
-    { "cd x || exit 1; export A=b; env C=d ./raft; echo secret", "--node", "raft" },
-    { "2>/home/me/log '/home/me/my code/my raft'", "--node", "'my raft'" },
-    { "java -Dkey=x -jar /x/raft.jar", "--server", "raft.jar" },
-    { "python3 -m raft secret.py", "--node", "python3" },
-    { "sh -c 'A=b ./raft.sh'", "--node", "sh" },
-    { "env -u SECRET ./raft", "--node", "env" },
-    { "./raft # ; secret", "--node", "raft" },
+    { "./raft.py", "--node", "./raft.py" },
+    { "python3 -u src/raft.py", "--node", "'python3 -u src/raft.py'" },
+    { "TOKEN=x python3 -u /home/me/raft.py --key y.py", "--node",
+      "'... python3 -u DIR/raft.py ...'" },
+    { "A='x y' B=\"z ./w\" C=a\\ b ./node", "--node", "'... ./node'" },
+    { "A=$(cat /x/key; echo ') z') B=`cat y` ./mine", "--node", "'... ./mine'" },
+    { "cd /home/me && make && exec bin/raft secret.py 2>>log | tee x", "--node",
+      "'... bin/raft ...'" },
+    { "cd x || exit 1; export A=b; env C=d ./raft; echo secret", "--node", "'... ./raft ...'" },
+    { "2>/home/me/log '/home/me/my code/my raft'", "--node", "'... DIR/'\\''my raft'\\'''" },
+    { "../me/raft", "--node", "DIR/raft" },
+    { "java -Dkey=x -jar /x/raft.jar", "--server", "'java ... -jar DIR/raft.jar'" },
+    { "python3 -m raft secret.py", "--node", "'python3 ...'" },
+    { "sh -c 'A=b ./raft.sh'", "--node", "'sh ...'" },
+    { "env -u SECRET ./raft", "--node", "'env ...'" },
+    { "./raft # ; secret", "--node", "./raft" },
     { "\"$SECRET\" x", "--node", "PROGRAM" },
     { "A='unfinished secret", "--node", "PROGRAM" },
+    { "src/lab", "--course", "src/lab" },
     { "/home/me/lab", "--course", "DIR" },
     { "/home/me/library", "--go", "DIR" },
     { "-key secret", "--go-args", "WORDS" },
@@ -103,7 +108,7 @@ static const char script[] =
     "&& "
     "python3 -c 'import base64, re, sys, zlib; print(zlib.decompress(base64.b64decode("
     "re.search(\"id=.frames.>([^<]*)\", sys.stdin.read())[1])))' <a.html >a.frames && "
-    "grep -q ValueError a.html && grep -q ValueError a.frames && grep -q 'node n.py' a.svg && "
+    "grep -q ValueError a.html && grep -q ValueError a.frames && grep -q 'DIR/n.py' a.svg && "
     "grep -q made-up-secret a.rec && rm a.rec && ! grep -l -e made-up -e private a.*";
 
 static const struct mode_row {
