@@ -642,6 +642,21 @@ void cause_no_timers(struct diagnosis *diagnosis)
         diagnosis_add(diagnosis, (struct finding){ FINDING_NO_TIMERS, .peers = peers });
 }
 
+/* Return true if the leader was still sending late in the wait, as `every ... heartbeat` makes it. */
+static bool keeps_sending(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t id = 1; id <= facts->slots && facts->evidence != NULL; id++) {
+        if (id == diagnosis->leader) continue;
+
+        uint64_t sent_ns = exchanges_latest(facts->evidence->exchanges, diagnosis->leader, id)
+                               ->requests.last.time_ns;
+        if (facts->now_ns - MIN_OF(sent_ns, facts->now_ns) < diagnosis->question.wait.ns / 2)
+            return true;
+    }
+    return false;
+}
+
 /* Without heartbeats, a leader does not repeat a message that was lost. */
 void cause_no_heartbeats(struct diagnosis *diagnosis)
 {
@@ -653,7 +668,8 @@ void cause_no_heartbeats(struct diagnosis *diagnosis)
                          configuration_members(&diagnosis->configuration);
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         has_work |= peer_in(followers, id) && is_behind(diagnosis, id);
-    if (has_work) diagnosis_add(diagnosis, FINDING(NO_HEARTBEATS, diagnosis->leader));
+    if (has_work && !keeps_sending(diagnosis))
+        diagnosis_add(diagnosis, FINDING(NO_HEARTBEATS, diagnosis->leader));
 }
 
 /* Only random timeouts resolve a split vote [R §5.2]. */

@@ -68,10 +68,19 @@ static void add_caveat(struct totals *totals, enum caveat_kind kind, const char 
     caveat_list_add(&totals->caveats, &caveat);
 }
 
+/* Return the required kind of attempt that has never worked, or NULL. A known failure has ended its
+ * runs before their attempts could count, and shows that something was tested. */
+static const struct attempts *find_lack(const struct totals *totals)
+{
+    bool has_known_failure = caveat_list_find(&totals->caveats, CAVEAT_KNOWN_FAILURE) != NULL;
+    return has_known_failure ? NULL : attempt_list_find_lack(&totals->attempts);
+}
+
 static void add_futile_attempts(struct totals *totals)
 {
     const struct attempt_list *list = &totals->attempts;
-    bool has_worse_news = totals->failures.seed_count > 0 || attempt_list_find_lack(list) != NULL;
+    bool has_worse_news = totals->failures.seed_count > 0 || attempt_list_find_lack(list) != NULL ||
+                          caveat_list_find(&totals->caveats, CAVEAT_KNOWN_FAILURE) != NULL;
 
     for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
         if (has_worse_news || item->worked > 0) continue;
@@ -326,7 +335,7 @@ static enum test_verdict judge(const struct summary *summary, const struct total
     if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
 
     /* a test cannot pass if a required kind of attempt has never worked (TV1) */
-    const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
+    const struct attempts *lack = find_lack(totals);
     if (lack != NULL && !attempts_are_runs(lack) && !summary->is_foreign) return TEST_UNTESTED;
 
     const struct caveat *caveat = caveat_list_worst(&totals->caveats);

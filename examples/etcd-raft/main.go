@@ -159,6 +159,7 @@ func (n *node) start(m message) {
 	if m.from("settings") != "" {
 		n.adopt(decode[settings](m, "settings"), &config, declarations)
 	}
+	n.chooseNewerOptions(&config)
 	config.HeartbeatTick, config.ElectionTick = int(n.heartbeatTicks), int(n.electionTicks)
 	n.RawNode = must(raft.NewRawNode(&config))
 	n.timers = timersOf(n.RawNode)

@@ -4,7 +4,10 @@ package main
 
 // Up to version 3.6, the library's messages and their fields are values. version_37.go has the same names.
 
-import pb "go.etcd.io/etcd/raft/raftpb"
+import (
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
 
 type (
 	logEntry     = pb.Entry
@@ -35,3 +38,5 @@ func unmarshal[T any, P encodable[T]](data []byte) (value T) {
 
 func newStep(kind pb.ConfChangeType, id uint64) confStep { return confStep{Type: kind, NodeID: id} }
 func nodeOf(step confStep) uint64                        { return step.NodeID }
+
+func (n *node) chooseNewerOptions(*raft.Config) {}

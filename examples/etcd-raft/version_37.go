@@ -5,6 +5,7 @@ package main
 // Since version 3.7, the library's messages and their fields are pointers. version.go has the same names.
 
 import (
+	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 	"google.golang.org/protobuf/proto"
 )
@@ -41,3 +42,10 @@ func newStep(kind pb.ConfChangeType, id uint64) confStep {
 }
 
 func nodeOf(step confStep) uint64 { return step.GetNodeId() }
+
+// chooseNewerOptions lets the seed reach the options that version 3.4 lacks.
+func (n *node) chooseNewerOptions(config *raft.Config) {
+	if n.buggifyAlways("few-inflight-bytes") {
+		config.MaxSizePerMsg, config.MaxInflightBytes = 200, 200
+	}
+}

@@ -673,7 +673,7 @@ stall_without_log_has_one_term() {
     printf '%s\n' 'cluster 5' 'repeat 15' 'put a 1' end 'kill 1 2 3' 'put a 2' >plan
     fails sim --no-shrink --no-blame plan
     says 'has stopped fitting'
-    says ': [a-z]*, term [0-9]*, last sent'
+    says ': [a-z]*, term [0-9]*\(, commit [0-9]*\)\?, last sent'
     never_says ', term [0-9]* of term'
 }
 

@@ -237,8 +237,12 @@ pysyncobj() {
     shows lost-write none 4 --node "$dir/node.py --no-reports --leader-only" --ignore unmet-expectation
     says 'returned old'
     shows snapshot none 4 --node "$dir/node.py --no-reports --leader-only" --ignore unmet-expectation
-    shows indexes none 10 --node "$dir/node.py --leader-only" --ignore commit-quorum --ignore commit-durability \
-        --ignore truncation --ignore state-machine-safety
+
+    others='--ignore commit-quorum --ignore commit-durability --ignore truncation --ignore state-machine-safety'
+    # shellcheck disable=SC2086 # several options
+    shows_only() { shows indexes none 12 --node "$dir/node.py --leader-only" $others --ignore "$2" && says "$1"; }
+    shows_only match-index/match-decreased match-index/next-not-above-match
+    shows_only match-index/next-not-above-match match-index/match-decreased
 }
 
 etcd_server() {

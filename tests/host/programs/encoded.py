@@ -7,6 +7,7 @@ resends        each message is followed by a copy that says so
 misspells      it states a kind that does not exist
 summarizes     each AppendEntries has a summary
 never-refuses  it sends no refusal of a vote
+never-catches-up  it sends n3 only empty appends
 also-sends-K   each RequestVote follows a message of the kind K
 confirms-all   it confirms any settings
 ignores-timers it also keeps its own timers
@@ -37,6 +38,8 @@ def write_message(src, dest, body, write=raft.write_message):
     elif dest.startswith("n"):
         if "never-refuses" in sys.argv and kind_of(body) == "RequestVote-refused":
             return
+        if "never-catches-up" in sys.argv and dest == "n3" and body["type"] == "append_entries":
+            body = {**body, "entries": [], "prev_log_index": 0, "prev_log_term": 0, "leader_commit": 0}
         for other in (word.removeprefix("also-sends-") for word in sys.argv if word.startswith("also-sends-")):
             if body["type"] == "request_vote":
                 write(src, dest, {"type": "bytes", "data": json.dumps({"type": "tick"}), "ringside_kind": other})
