@@ -76,11 +76,12 @@ void generator_print_crash_tour(struct plan_generator *plan)
     bool has_snapshots = has(plan, CLIENTS) && (has(plan, SNAPSHOTS) || has(plan, INSTALLS));
     bool begins_with_snapshots = has_snapshots && chance(plan, 50);
 
-    if (plan->value_bytes_max != 0 && chance(plan, 40)) generator_print_torn_values(plan);
-
     fputs("# a crash at each point of elections, conflicts and snapshots\n", plan->file);
     if (has(plan, CLIENTS) && chance(plan, 60)) print_long_log(plan);
     if (!begins_with_snapshots) print_elections_and_conflicts(plan);
     if (has_snapshots) print_installs_and_compactions(plan);
     if (begins_with_snapshots) print_elections_and_conflicts(plan);
+
+    /* large values come last, because they slow down every later snapshot */
+    if (plan->value_bytes_max != 0 && chance(plan, 40)) generator_print_torn_values(plan);
 }
