@@ -126,6 +126,13 @@ void violation_add_answer_time(struct out *out, const struct violation *violatio
 
 static_assert(sizeof(struct violation_text) <= SPANS_BYTES, "templates do not cut it off");
 
+const char *violation_broken_invariant(const struct violation *violation)
+{
+    CHECK(violation_kind(violation) == FAILURE_INTERNAL_ERROR);
+    if (violation->reason == VIOLATION_CHECK_FAILED) return "one of its own checks has failed";
+    return violation_words(violation->reason);
+}
+
 struct violation_text violation_describe(const struct violation *violation)
 {
     struct violation_text result;

@@ -25,5 +25,7 @@ const char *violation_banner(const struct violation *violation);
     ((condition) ? (void)0 : violation_abort(__FILE__, __LINE__, #condition, VIOLATION_##name))
 [[noreturn]] void violation_abort(const char *file, int line, const char *condition,
                                   enum violation_reason reason);
+/* Say why a failed CHECK has stopped a peer, without its place in the source. */
+const char *violation_broken_invariant(const struct violation *violation);
 
 #endif

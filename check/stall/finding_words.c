@@ -199,21 +199,24 @@ static const struct finding_words words[FINDING_NONE] = {
     },
     [FINDING_HANDED_OVER] = { .predicate = "[one?has|have] handed over to peer {other}" },
     [FINDING_FORCED_TIMEOUT] = { .predicate = "[one?was|were] forced to time out by a command" },
-    [FINDING_REFUSES_LOG] = { .predicate = REFUSES, " {count} times: {other}'s log is behind" },
+    [FINDING_REFUSES_LOG] = { .predicate = REFUSES, " ({count} times): {other}'s log is behind" },
     [FINDING_REFUSES_GOOD_LOG] = {
         .predicate = REFUSES,
-        .details = " {count} times because of {other}'s log, although that log is up to date",
+        .details = " ({count} times) because of {other}'s log, although that log is up to date",
     },
-    [FINDING_REFUSES_TERM] = { .predicate = REFUSES, " {count} times: {other}'s term is too low" },
+    [FINDING_REFUSES_TERM] = {
+        .predicate = REFUSES,
+        .details = " ({count} times): {other}'s term is too low",
+    },
     [FINDING_REFUSES_VOTED] = {
         .predicate = REFUSES,
-        .details = " {count} times: [one?it|they] had already voted in each term",
+        .details = " ({count} times): [one?it|they] had already voted in each term",
     },
     [FINDING_REFUSES_LEADER] = {
         .predicate = REFUSES,
-        .details = " {count} times: [one?it believes|they believe] that a leader is alive",
+        .details = " ({count} times): [one?it believes|they believe] that a leader is alive",
     },
-    [FINDING_REFUSES] = { .predicate = REFUSES, " {count} times in a row" },
+    [FINDING_REFUSES] = { .predicate = REFUSES, " ({count} times in a row)" },
     [FINDING_SPLIT_VOTES] = {
         .predicate = "keep starting elections in the same term, and refuse each other",
     },
@@ -276,7 +279,7 @@ static const struct finding_words words[FINDING_NONE] = {
         .details = " (the latest request: {request})",
     },
     [FINDING_REJECTS_SAME] = {
-        .predicate = "[one?has|have] rejected the same append from peer {other} {count} times",
+        .predicate = "[one?has|have] rejected the same append from peer {other} ({count} times)",
         .details = " ({prev})",
     },
     [FINDING_REJECTS_MATCH] = {

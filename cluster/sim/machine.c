@@ -246,6 +246,20 @@ static void publish_events(struct machine *machine, uint32_t count)
         machine_publish_event(machine, peer->update.trace[machine->events_published]);
 }
 
+void machine_show_broken_turn(struct machine *machine)
+{
+    const struct world_observer *observer = &machine->world->observer;
+    const struct update *update = &machine->peer.update;
+    if (!machine->up || !machine->has_saved || observer->each_event == NULL) return;
+
+    for (uint32_t i = machine->events_published; i < update->trace_count; i++) {
+        struct trace_event event = update->trace[i];
+        bool has_local_times = event.kind == TRACE_LEASE || event.kind == TRACE_TIMER_RESET;
+        event.time_ns = machine->world->now_ns;
+        if (!has_local_times) observer->each_event(observer->context, &event);
+    }
+}
+
 /* The record does not follow the load of Ringside's own Raft, because the oracle checks it. */
 static bool may_be_followed(const struct entry *entry)
 {

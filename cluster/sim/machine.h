@@ -51,5 +51,8 @@ bool machine_decode(struct world *world, const struct encoded_packet *encoded,
                     struct wire_scratch *scratch, struct packet *packet);
 /* Return ERR_EMPTY if there is nothing to damage. Only a machine that is down may be wiped. */
 err_t machine_damage_disk(struct machine *machine, enum disk_damage damage);
+/* Show the observer what the peer had done in a turn that a failed CHECK has ended. The checkers
+ * don't get these events, because they expect whole turns. */
+void machine_show_broken_turn(struct machine *machine);
 
 #endif

@@ -3,6 +3,7 @@
 #include "cluster/sim/runner.h"
 
 #include "base/memory_check.h"
+#include "base/words/violation_text.h"
 #include "cluster/sim/checks/knowledge.h"
 #include "cluster/sim/checks/machine_checks.h"
 #include "cluster/sim/checks/message_rules.h"
@@ -52,6 +53,9 @@ static struct violation explain_failed_check(void)
         const struct machine *machine = &run.world.machines[id];
         if (machine->up) machine_check_commits(machine);
     }
+    /* a bug of the museum has broken one of Raft's invariants, which is no internal error */
+    if (run.config->bug != NULL && run.failed_check.reason != VIOLATION_CHECK_FAILED)
+        violation_set_detail(&run.failed_check, violation_broken_invariant(&run.failed_check));
     if (!run.world.oracle.violated) return run.failed_check;
 
     struct violation violation = run.world.oracle.violation;
@@ -78,7 +82,7 @@ static err_t execute_and_report(void *state, const struct command *command,
     run.world.lag_ns = LAG_US * NS_PER_US;
 
     if (err == ERR_OK && run.config->each_effect != NULL)
-        run.config->each_effect(run.config->observer.context, command, effect);
+        run.config->each_effect(run.config->observer.context, command, effect, run.world.now_ns);
     return err;
 }
 
@@ -328,6 +332,8 @@ static void run_world(const struct runner_config *config, const struct plan *pla
         }
     } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
         struct violation violation = explain_failed_check();
+        if (run.failed_check.peer != PEER_NONE)
+            machine_show_broken_turn(&run.world.machines[run.failed_check.peer]);
         run.backend.backend.record_failure(&run.backend, &violation);
         collect_result(plan, outcome);
         run_result_set_unsafe(outcome, &violation);

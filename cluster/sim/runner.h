@@ -41,7 +41,7 @@ struct runner_config {
     void (*each_say)(void *context, struct interpreter *interpreter, uint64_t now_ns);
     /* Called with observer.context after each command that has succeeded. May be NULL. */
     void (*each_effect)(void *context, const struct command *command,
-                        const struct command_effect *effect);
+                        const struct command_effect *effect, uint64_t now_ns);
     /* Run a built-in lesson, whose pages show exact moments. The run goes on after a violation, to
      * show the harm; the first one is the verdict. */
     bool is_staged;

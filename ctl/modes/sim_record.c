@@ -83,8 +83,9 @@ static void record_say(void *context, struct interpreter *interpreter, uint64_t 
 }
 
 static void record_effect(void *context, const struct command *command,
-                          const struct command_effect *effect)
+                          const struct command_effect *effect, uint64_t now_ns)
 {
+    UNUSED(now_ns);
     struct output *output = context;
     page_writer_see(&output->pages, command, effect);
 }

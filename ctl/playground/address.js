@@ -5,8 +5,10 @@
  *     #from=...&page=2&plan=...     a detour from a teacher's plan, which is in `from`
  *     #play, #bug=NAME              a new run; &at=SECONDS opens any of these paused */
 /* global page, player, toast, pageNumber, placeOfTime, go, play, load, openLesson, chooseBug,
-   remember, openDialog, closeSelection, showEditor, showTitle */
+   remember, openDialog, closeSelection, showEditor, showTitle, keepInHistory, adopt, showText */
 /* exported linkToPage, updateAddress, sharedAddress, openAddress */
+
+const UNDOS_KEPT = 50; /* after a reload */
 
 /* A saved plan has its command in a comment, and that can contain the user's secrets. */
 const withoutCommands = plan => plan.replace(/^[ \t]*#.*\s--(node|server|go|course)\b.*$/gm, "#");
@@ -26,11 +28,29 @@ function currentLink() {
 }
 
 function updateAddress() {
-  try {
-    history.replaceState(null, "", `#${new URLSearchParams(currentLink())}`);
-  } catch (error) { /* some browsers limit how often the address may change */
+  if (location.hash !== page.address) return; /* the visitor has gone to another entry meanwhile */
+
+  const earlier =
+      page.earlier.slice(-UNDOS_KEPT).map(({link, place, draft}) => ({link, place, draft}));
+  if (!keepInHistory({earlier}, `#${new URLSearchParams(currentLink())}`))
     toast("The address could not be updated.");
-  }
+  page.address = location.hash;
+}
+
+/* Complete a bookmark from before a reload. */
+function reviveBookmark({link, place, draft}) {
+  const back = async () => {
+    const {length} = page.earlier;
+    await openLink(new URLSearchParams(link));
+    page.earlier.length = length; /* undoing is no new action */
+    if (!player.frame) return;
+
+    await go(place);
+    adopt(page.run);
+    updateAddress();
+    if (draft !== undefined) showText(draft);
+  };
+  return {link, place, draft, back};
 }
 
 /* A link to a teacher's plan opens its first page, because a later one may give an answer away. */
@@ -70,6 +90,9 @@ function findMistake(link) {
 /* An address without a story shows the first screen. */
 async function openAddress() {
   const link = new URLSearchParams(location.hash.slice(1)), mistake = findMistake(link);
+  if (page.address === null) page.earlier = history.state?.earlier?.map(reviveBookmark) ?? [];
+  page.address = location.hash;
+
   const isHome = location.hash === "" || mistake !== undefined;
   openDialog()?.close();
   closeSelection();

@@ -74,7 +74,7 @@ static void note_event(struct chronicle *chronicle)
 
     char text[TEXT_BYTES];
     caption_of_row(&(struct space_time_row){ .event = *event, .peers = peer_bit(event->self) },
-                   text, sizeof(text));
+                   &chronicle->model->cluster, text, sizeof(text));
     add_note(chronicle, chronicle->events, kind, json_any_text(text));
 }
 

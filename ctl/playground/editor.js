@@ -1,7 +1,7 @@
 /* The editor of the plan. The run owns the plan, and the editor only shows it, unless the visitor
  * has typed a draft. A draft never outlives an action, because it would lack that action's line. */
 /* global byId, page, update, toast */
-/* exported editorText, draftText, showText, showDraftState, listenToEditor */
+/* exported editorText, draftText, showText, showProblems, showDraftState, listenToEditor */
 
 /* With a longer text, the editor would block the tab for seconds. */
 const EDITOR_CHARACTERS = 66000, EDITOR_LINES = 1000;
@@ -26,7 +26,19 @@ function showText(plan) {
     byId("editor").value = start;
   }
   showDraftState();
-  update(byId("error"));
+  showProblems([]);
+}
+
+/* Show what is wrong with the editor's text. Each problem has a `text`, and perhaps a `line`, which
+ * gets a colored stripe (page.css). */
+function showProblems(problems) {
+  const lines = problems.map(({line}) => line).filter(Boolean), {style} = byId("editor");
+  style.backgroundImage = lines.map(() => "var(--stripe)").join();
+  style.backgroundPositionY = lines.map(line => `calc(10px + ${line - 1}lh)`).join();
+  update(byId("error"), problems.map(({text}) => text).join("\n"));
+
+  const lineHeight = parseFloat(getComputedStyle(byId("editor")).lineHeight);
+  if (lines.length > 0) byId("editor").scrollTop = (lines[0] - 3) * lineHeight;
 }
 
 /* An edit of a shortened plan would lose its end, so it can only be replaced as a whole. */
@@ -42,6 +54,7 @@ function listenToEditor() {
   byId("editor").addEventListener("beforeinput", guardLongText);
   byId("editor").oninput = () => {
     longText = "";
+    byId("editor").style.backgroundImage = ""; /* the lines may have moved */
     showDraftState();
   };
 }

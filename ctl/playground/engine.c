@@ -94,6 +94,12 @@ static json_t *lesson_json(const struct lesson *lesson)
                      lesson->needs_processes);
 }
 
+static void add_example(json_t *examples, const char *line, const char *summary)
+{
+    if (line != NULL && summary != NULL)
+        json_array_append_new(examples, json_pack("{s:s,s:s}", "line", line, "summary", summary));
+}
+
 static json_t *call_menus(const json_t *request)
 {
     UNUSED(request);
@@ -101,7 +107,14 @@ static json_t *call_menus(const json_t *request)
     for (size_t i = 0; i < bug_count; i++) json_array_append_new(bug_list, bug_json(&bugs[i]));
     for (size_t i = 0; i < lesson_count; i++)
         json_array_append_new(lesson_list, lesson_json(&lessons[i]));
-    return json_pack("{s:o,s:o}", "bugs", bug_list, "lessons", lesson_list);
+
+    json_t *examples = json_array();
+    for (size_t i = 0; i < STATEMENT_COUNT; i++)
+        add_example(examples, statement_rows[i].example, statement_rows[i].summary);
+    for (size_t i = 0; i < VERB_COUNT; i++)
+        add_example(examples, verb_rows[i].example, verb_rows[i].summary);
+    return json_pack("{s:o,s:o,s:o}", "bugs", bug_list, "lessons", lesson_list, "examples",
+                     examples);
 }
 
 /* The preset `hand` has no noop. With the timers of `watch`, it is otherwise the same. */
@@ -175,9 +188,9 @@ static json_t *frame_json(uint64_t position, uint64_t time_ns, uint32_t page, ui
     bool is_free_play = run->bug == NULL && run->page_count == 0 && !simulation_has_failed(run) &&
                         branch_is_open_ended(&run->plan);
     if (is_free_play)
-        json_object_set_new(
-            frame, "guide",
-            guide_json(&model->cluster, writes, run->plan.settings.noop_on_election));
+        json_object_set_new(frame, "guide",
+                            guide_json(&model->cluster, writes, run->plan.settings.noop_on_election,
+                                       run->healed_ns <= time_ns));
     json_object_set_new(frame, "writes", writes);
     return frame;
 }
@@ -200,7 +213,9 @@ static json_t *call_frame(const json_t *request)
                                is_still ? 0 : flights_client_rate_ppm(current.flights),
                                (uint64_t)json_integer_value(json_object_get(request, "index")));
 
-    json_array_clear(json_object_get(json_object_get(frame, "state"), "messages"));
+    json_t *arrows = json_object_get(json_object_get(frame, "state"), "messages");
+    json_array_clear(arrows);
+    if (!current.simulation->is_staged) web_state_add_held(arrows, &current.model->cluster);
     json_object_set_new(frame, "flights", flights_json(current.flights, time_ns));
     return frame;
 }
@@ -235,7 +250,15 @@ static json_t *call_explain(const json_t *request)
     recording_show(model->recording, view->at, model);
     playback_explain(view, model->recording, model);
 
-    json_t *reply = web_state_explanation(model->recording, &view->playback.explanation, 0);
+    /* two bugs can cause the same events */
+    struct explanation *explanation = &view->playback.explanation;
+    const struct bug *bug = current.simulation->bug;
+    json_t *reply = web_state_explanation(model->recording, explanation, 0);
+    if (bug != NULL && explanation->has_summary) {
+        json_t *summary = json_array_get(json_object_get(reply, "steps"), 0);
+        json_object_set_new(summary, "text",
+                            json_sprintf("The bug: %s.\n%s", bug->title, text_of(summary, "text")));
+    }
     free(view);
     return reply;
 }
@@ -257,9 +280,20 @@ static json_t *failure_json(const struct recording *recording)
         out_add(&out, "line %u: %s", violation->line, violation->headline);
     else out_add(&out, "%s", failure.words.text);
 
-    return json_pack("{s:o,s:o}", "title",
+    return json_pack("{s:o,s:o,s:i}", "title",
                      json_sprintf("%s: %s", violation_banner(violation), failure.title), "text",
-                     json_any_text(text));
+                     json_any_text(text), "line", (int)violation->line);
+}
+
+static json_t *objections_json(const struct simulation *simulation)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < simulation->objection_count; i++) {
+        const struct objection *objection = &simulation->objections[i];
+        json_array_append_new(list, json_pack("{s:i,s:o}", "line", (int)objection->line, "text",
+                                              json_any_text(objection->text)));
+    }
+    return list;
 }
 
 /* Make `simulation` the current run, and describe it. Return NULL if it is NULL. */
@@ -289,6 +323,7 @@ static json_t *adopt(struct simulation *simulation)
     json_object_set_new(run, "isStaged", json_boolean(simulation->is_staged));
     json_object_set_new(run, "seed", json_sprintf("%llu", U(plan->seed)));
     json_object_set_new(run, "pages", pages_json());
+    json_object_set_new(run, "objections", objections_json(simulation));
     json_object_set_new(run, "isOpenEnded", json_boolean(branch_is_open_ended(plan)));
     set_number(run, "peers", plan->peers);
     set_number(run, "end", simulation->end_ns);
@@ -311,7 +346,12 @@ static json_t *call_run(const json_t *request)
     if (name[0] != '\0' && bug == NULL) return NULL;
 
     bool is_staged = json_is_true(json_object_get(request, "isStaged"));
-    return adopt(simulation_new(text_of(request, "plan"), bug, is_staged));
+    json_t *run = adopt(simulation_new(text_of(request, "plan"), bug, is_staged));
+    if (run != NULL) return run;
+
+    json_t *refusal = json_pack("{s:o}", "error", json_any_text(err_context()));
+    set_number(refusal, "line", simulation_find_wrong_line(text_of(request, "plan")));
+    return refusal;
 }
 
 static json_t *call_act(const json_t *request)

@@ -5,11 +5,12 @@
  *
  * A request names its `call`. Times are in nanoseconds, positions count a recording's events, and
  * pages count from 1.
- *     menus                the bugs and the lessons, with their plans
+ *     menus                the bugs and the lessons, with their plans, and `examples` of lines
  *     begin {peers, seed}  a `plan` for free play; it also reads `bug`, `hasPreVote`, `hasNoop`,
  *                          `lossPercent` and `delayMs`
  *     run {plan, bug}      simulate a plan, which becomes the current run; see `isStaged` in
- *                          simulation.h. The reply has a frame for each of its `pages`
+ *                          simulation.h. The reply has a frame for each of its `pages`, and the
+ *                          `objections` of `sim`. An `error` has a `line`, which may be 0
  *     act {time, command}  the same for a branch (branch.h), which may begin at a `page`. `time`
  *                          comes back rounded, unless the request `isExact`
  *     save                 the current plan, with expectations

@@ -20,10 +20,12 @@ struct flight {
     struct message_event sent;
     uint64_t trip_ns;
     uint64_t lost_ns; /* when it turns into a cross, or TIME_NEVER */
-    bool is_held;     /* it waits in the network, so a plan can drop it */
-    bool is_client;   /* it only slows the clock for a trip of replay/model/client.h */
-    bool is_routine;  /* it is a heartbeat, or the reply that accepts one */
-    bool is_load;     /* it replicates a load, which would keep the clock slow forever */
+    uint64_t held_ns;
+    bool is_delayed; /* it waits in the network, so a plan can drop it */
+    bool is_held;    /* its flight has ended at a `hold` or a `keep` (web_state_add_held) */
+    bool is_client;  /* it only slows the clock for a trip of replay/model/client.h */
+    bool is_routine; /* it is a heartbeat, or the reply that accepts one */
+    bool is_load;    /* it replicates a load, which would keep the clock slow forever */
 };
 struct flights {
     struct flight *flight; /* in the order of departure */
@@ -34,6 +36,7 @@ struct flights {
 
 static uint64_t end_of(const struct flight *flight)
 {
+    if (flight->is_held) return flight->held_ns;
     if (flight->lost_ns != TIME_NEVER) return flight->lost_ns + flight->trip_ns / 6;
     return flight->sent.time_ns + flight->trip_ns;
 }
@@ -45,12 +48,16 @@ static void update_flight(struct flights *flights, const struct message_event *n
         const struct message_event *sent = &flight->sent;
         if (sent->sequence != news->sequence || sent->from != news->from || sent->to != news->to)
             continue;
+        if (flight->is_held) return;
 
         bool is_lost = news->event == TRACE_LOST_CUT || news->event == TRACE_LOST_LOSS;
-        flight->is_held |= news->event == TRACE_HELD;
-        if (news->event == TRACE_HELD) flight->trip_ns = news->detail - sent->time_ns;
+        flight->is_held = news->event == TRACE_HELD && news->detail == TIME_NEVER;
+        flight->is_delayed |= news->event == TRACE_HELD;
+        if (flight->is_held) flight->held_ns = news->time_ns;
+        else if (news->event == TRACE_HELD) flight->trip_ns = news->detail - sent->time_ns;
         /* a link loses a message at once, but the visitor should first see it leave */
-        else if (is_lost && !flight->is_held) flight->lost_ns = sent->time_ns + flight->trip_ns / 3;
+        else if (is_lost && !flight->is_delayed)
+            flight->lost_ns = sent->time_ns + flight->trip_ns / 3;
         else if (is_lost) flight->lost_ns = news->time_ns;
         else flight->trip_ns = MIN_OF(flight->trip_ns, news->time_ns - sent->time_ns);
         return;
@@ -162,7 +169,7 @@ static json_t *flight_json(const struct flight *flight, uint64_t time_ns)
                                            (double)flown_ns / (double)flight->trip_ns, "isReply",
                                            message_words_of(sent)->is_reply, "isRoutine",
                                            flight->is_routine, "isLost", is_lost));
-    if (flight->is_held && !is_lost)
+    if (flight->is_delayed && !is_lost)
         json_object_set_new(
             json, "drop",
             json_sprintf("drop %u > %u message %llu", sent->from, sent->to, U(sent->sequence)));

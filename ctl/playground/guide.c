@@ -98,7 +98,8 @@ static json_t *heal_step_json(const json_t *writes, uint32_t cut_off, bool has_n
     return guide;
 }
 
-json_t *guide_json(const struct cluster_state *cluster, const json_t *writes, bool has_noop)
+json_t *guide_json(const struct cluster_state *cluster, const json_t *writes, bool has_noop,
+                   bool has_healed)
 {
     if (has_write(writes, "kind", "lost"))
         return json_pack(
@@ -120,8 +121,13 @@ json_t *guide_json(const struct cluster_state *cluster, const json_t *writes, bo
         return heal_step_json(writes, cut_off, has_noop);
     }
     if (has_write(writes, "outcome", "lost")) return step_json(GUIDE_HEAL, 0, NULL, has_noop);
-    if (leaders == 0) return step_json(GUIDE_ELECT, 0, NULL, has_noop);
 
     bool is_split = side_of(cluster, 1) != peers_up_to(cluster->slots);
+    if (has_healed && !is_split)
+        return json_pack("{s:s,s:s,s:s*}", "title", "Healed too early to lose a write", "text",
+                         "It must wait at a cut-off leader until the majority has a new one. Press "
+                         "Partition to try again.",
+                         "action", leaders != 0 ? "partition" : NULL);
+    if (leaders == 0) return step_json(GUIDE_ELECT, 0, NULL, has_noop);
     return step_json(GUIDE_PARTITION, 0, is_split ? "heal" : "partition", has_noop);
 }

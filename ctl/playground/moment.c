@@ -194,7 +194,7 @@ json_t *moment_json(const struct model *model, const struct view *view,
 
     char caption[TEXT_BYTES] = "";
     const struct space_time_row *row = space_time_row_at(&model->space_time, 0);
-    if (row != NULL) caption_of_row(row, caption, sizeof(caption));
+    if (row != NULL) caption_of_row(row, cluster, caption, sizeof(caption));
     return json_pack("{s:o,s:o,s:o}", "state", state, "caption", json_any_text(caption),
                      "operations", operations_json(model, simulation));
 }

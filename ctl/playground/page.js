@@ -17,9 +17,10 @@ const page = {
   course: null, /* the pages that are being read; see courseOf() */
   /* the page that the visitor has left: its `name`, the `link` to it, and a way to go `back` */
   detour: null,
-  earlier: [],          /* functions that undo the actions */
-  isPressed: false,     /* a button of the mouse is down, so nothing may move away under it */
-  isHomeClicked: false, /* the newest single click was on the first screen */
+  earlier: [],       /* the bookmarks that undo the actions; see remember() */
+  address: null,     /* the newest one that the page has opened or set */
+  isPressed: false,  /* a button of the mouse is down, so nothing may move away under it */
+  clickedPart: null, /* the first screen or the selection, if the newest single click was there */
   sidebarKey: ""
 };
 
@@ -42,6 +43,13 @@ const openDialog = () => document.querySelector("dialog[open]");
 
 /* ---- runs ---- */
 
+/* Return the reasons for which `ringside sim` fails the plan, unless the peers have broken a rule.
+ */
+function problemsOf({failure, objections}) {
+  if (failure?.line) return [{line: failure.line, text: failure.text.split("\n")[0]}];
+  return objections.length > 0 ? [{text: "As a test, this plan fails:"}, ...objections] : [];
+}
+
 /* Make the engine's current run that of the page. */
 function adopt(run) {
   const {bug, hash, peers} = run;
@@ -62,10 +70,11 @@ function adopt(run) {
       : [];
   update(byId("rerun"), command, ...promise);
   showDraftState();
+  if (draftText() === undefined) showProblems(problemsOf(run));
 }
 
 /* Show the editor with an error. The previous run stays, unless the engine has lost it. */
-function refusePlan({error, isFatal}) {
+function refusePlan({error, line, isFatal}) {
   if (isFatal) remember();
   if (isFatal || !player.frame) {
     page.run = page.course = player.frame = null;
@@ -81,7 +90,7 @@ function refusePlan({error, isFatal}) {
 
   play(false);
   showEditor(true);
-  update(byId("error"), error);
+  showProblems([{line, text: error}]);
   button("undo").setAttribute("aria-disabled", page.earlier.length === 0);
   byId("error").scrollIntoView({block: "nearest"});
 }
@@ -106,8 +115,12 @@ function bookmark(place, draft) {
   };
 }
 
+/* Let Undo come back here. After a reload, only the link is left of the way back (address.js). */
 function remember(draft) {
-  if (player.frame) page.earlier.push(bookmark(player.frame.place, draft));
+  if (!player.frame) return;
+
+  const {place} = player.frame;
+  page.earlier.push({link: currentLink(), place, draft, back: bookmark(place, draft)});
 }
 
 /* Simulate a plan. Show its first page, or else play it from its start. */
@@ -120,7 +133,11 @@ async function load(part, detour = null) {
   closeSelection();
   if (run.limit) toast(`${run.limit} The run stops at ${clock(run.end / 1e9)}.`);
   const course = run.pages.length > 0 ? courseOf([run], run.pages[0].page) : null;
-  if (course) showEditor(false); /* it would cover the page's text */
+  const hasObjections = run.objections.length > 0, isEditing = document.body.matches(".editing");
+  if (hasObjections && !isEditing && !course)
+    toast(problemsOf(run).slice(0, 2).map(({text}) => text).join(" "));
+  /* the editor would cover the page's text, or on a phone the picture */
+  if (course || (isPhone() && !hasObjections)) showEditor(false);
   play(!course);
   await begin(run, {course, detour}, 0);
 }
@@ -158,6 +175,7 @@ async function act(command, isExact = false) {
 
   let {detour} = page;
   if (course) {
+    toast(`You have left the lesson to try something else: ${command}`);
     detour = {
       name: `page ${pageNumber()}`,
       link: linkToPage(),
@@ -254,11 +272,12 @@ async function download() {
 async function share() {
   const start = page.course ? "opens the first page" : "replays your whole story";
   const effect = page.course?.number ? "opens this page of the lesson" : start;
+  const omission = draftText() === undefined ? "" : " It lacks the edits that have not run.";
   try {
     await navigator.clipboard.writeText(sharedAddress());
-    toast(`Copied. The link ${effect}.`);
+    toast(`Copied. The link ${effect}.${omission}`);
   } catch (error) {
-    toast("Copy the address of this page.");
+    toast(`Copy the address of this page.${omission}`);
   }
 }
 
@@ -268,8 +287,11 @@ Object.assign(pageActions, {
   edit: () => showEditor(true),
   "close-editor": () => showEditor(false),
   reset: () => startOver({...currentSettings(), seed: 1 + Math.floor(1e6 * Math.random())}),
-  discard: () => showText(page.run.plan),
-  undo: () => page.earlier.pop()?.(),
+  discard: () => {
+    showText(page.run.plan);
+    showProblems(problemsOf(page.run));
+  },
+  undo: () => page.earlier.pop()?.back(),
   apply: () => load(
       {plan: editorText(), bug: byId("bugs").value, isStaged: page.detour?.link.lesson > 0},
       page.detour),
@@ -305,11 +327,11 @@ Object.assign(actions, {
 /* A click on a dialog's button or beside the dialog closes it. One on the empty picture closes the
  * selection. */
 function onOwnClick(event) {
-  const {target, detail} = event, isHome = Boolean(target.closest("#home"));
-  if (detail === 1) page.isHomeClicked = isHome;
+  const {target, detail} = event, part = target.closest("#home, #selection");
+  if (detail === 1) page.clickedPart = part;
 
-  /* the second click on a tile would hit the story that the first one has opened */
-  if (detail > 1 && page.isHomeClicked && !isHome) {
+  /* if the first click has closed its part, the second would hit whatever has taken its place */
+  if (detail > 1 && page.clickedPart && part !== page.clickedPart) {
     event.preventDefault();
     return event.stopPropagation();
   }

@@ -43,10 +43,11 @@ function drawSelectedPeer({state, guide}, id) {
 
   return [
     titleOfSelection(`Peer ${id}: ${title}`),
+    /* the buttons come first, so that they stay in place when the variables change */
+    make("div", {class: "actions"}, ...drawPeerActions(state, id, hasGuide && guide.peer === id)),
     make(
         "div", {class: "variables"}, make("dl", {}, ...variables.flatMap(drawVariable)),
         followers.length > 0 ? drawIndexTable(followers) : ""),
-    make("div", {class: "actions"}, ...drawPeerActions(state, id, hasGuide && guide.peer === id)),
     /* the button that the guide points at is behind the selection */
     closeButton("deselect", hasGuide && guide.action ? "hinted" : "")
   ];

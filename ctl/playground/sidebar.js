@@ -12,14 +12,15 @@ function drawGuide({title, text, steps, step}) {
   ];
 }
 
-function drawIntroduction({run, detour, bugs}, guide) {
+function drawIntroduction({run, detour, bugs}, guide, isAtEnd) {
   if (detour) return [make("p", {}, `You have left ${detour.name} to try something else.`)];
 
   const bug = bugs.find(bug => bug.name === run.bug);
-  const skip = run.failure ? [actionButton("end", {}, "Skip to the failure")] : [];
+  const skip = run.failure && !isAtEnd ? [actionButton("end", {}, "Skip to the failure")] : [];
   if (!bug) return [...drawGuide(guide), ...skip];
   return [
-    make("h2", {}, bug.title), make("p", {class: "tale", tabindex: 0}, bug.story), ...skip,
+    make("h2", {}, bug.title), ...skip,
+    ...bug.story.split("\n\n").map(text => make("p", {class: "tale"}, text)),
     make(
         "p", {class: "quiet"},
         "Start over, in the menu, keeps this bug, so you can provoke it yourself.")
@@ -45,8 +46,11 @@ function drawOperations(operations) {
 }
 
 /* Say why the run ends, if it cannot go on. */
-function drawEnd({failure, limit}) {
-  if (failure) return [make("h2", {}, failure.title), make("p", {class: "lines"}, failure.text)];
+function drawEnd({failure, limit, objections}) {
+  const drawFailure = (title, text) => [make("h2", {}, title), make("p", {class: "lines"}, text)];
+  if (failure) return drawFailure(failure.title, failure.text);
+  if (objections.length > 0)
+    return drawFailure("As a test, this plan fails", objections.map(one => one.text).join("\n"));
   if (!limit) return [];
   return [
     make("h2", {}, "The run stops here"),
@@ -70,9 +74,7 @@ function drawSidebar(page, frame) {
   page.sidebarKey = key;
   update(byId("failure"), ...isAtEnd ? drawEnd(run) : []);
   document.body.classList.toggle("has-failed", isAtEnd && Boolean(run.failure));
-  update(
-      byId("guide"),
-      ...isAtEnd && run.failure && !page.detour ? [] : drawIntroduction(page, guide));
+  update(byId("guide"), ...drawIntroduction(page, guide, isAtEnd));
   update(byId("client"), ...drawOperations(operations));
   showSlider(byId("loss"), lossPercent);
   showSlider(byId("delay"), delayMs);
@@ -88,7 +90,7 @@ function drawLessonRow({number, name, summary, needsProcesses}) {
   return make("li", {}, make("p", {}, words[0], note));
 }
 
-function drawMenus({bugs, lessons}) {
+function drawMenus({bugs, lessons, examples}) {
   const groupOf = bug => bug.isFeatured ? "start with these" : bug.group;
   for (const label of new Set([...bugs.filter(bug => bug.isFeatured), ...bugs].map(groupOf))) {
     const members = bugs.filter(bug => groupOf(bug) === label);
@@ -96,4 +98,6 @@ function drawMenus({bugs, lessons}) {
         make("optgroup", {label}, ...members.map(bug => new Option(bug.title, bug.name))));
   }
   byId("lessons").append(...lessons.map(drawLessonRow));
+  for (const {line, summary} of examples)
+    byId("examples").append(make("dt", {}, line), make("dd", {}, summary));
 }

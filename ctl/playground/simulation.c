@@ -5,6 +5,7 @@
 #include "ctl/learn/lessons.h"
 #include "ctl/learn/page_writer.h"
 #include "ctl/runner/recorder.h"
+#include "fault/command_event.h"
 #include "fault/node_restrictions.h"
 #include "fault/syntax/command_syntax.h"
 #include "node/kv.h"
@@ -21,6 +22,7 @@ struct observer {
     struct simulation *simulation;
     struct recorder recorder;
     uint64_t events, waits;
+    bool has_cut; /* a command has cut links */
     struct page_writer pages;
 };
 
@@ -104,10 +106,24 @@ static void on_say(void *context, struct interpreter *interpreter, uint64_t now_
 }
 
 static void on_effect(void *context, const struct command *command,
-                      const struct command_effect *effect)
+                      const struct command_effect *effect, uint64_t now_ns)
 {
     struct observer *observer = context;
+    struct simulation *simulation = observer->simulation;
     page_writer_see(&observer->pages, command, effect);
+
+    observer->has_cut |= verb_cuts_links(command->verb);
+    if (command->verb == VERB_HEAL && observer->has_cut)
+        simulation->healed_ns = MIN_OF(simulation->healed_ns, now_ns);
+
+    /* these verbs leave no event in the cluster */
+    bool paces_messages =
+        command->verb == VERB_HOLD || command->verb == VERB_DELIVER || command->verb == VERB_KEEP;
+    if (!paces_messages || simulation->is_staged) return;
+
+    struct trace_event event = command_event_encode(TRACE_INJECTED, command, "");
+    event.time_ns = now_ns;
+    on_event(observer, &event);
 }
 
 /* End with the page that `ringside learn` or `ringside up` shows after the plan, if any. */
@@ -171,26 +187,76 @@ static void on_history(void *context, const struct history *history)
     }
 }
 
-static err_t parse(const char *text, struct plan *plan)
+/* Return the line that a caveat is about, or 0. Such a caveat has the line as its key. */
+static uint32_t line_of(const struct caveat *caveat)
 {
+    const char *key = strchr(caveat->id, '/');
+    return key != NULL ? (uint32_t)strtoul(key + 1, NULL, 10) : 0;
+}
+
+static struct out add_objection(struct simulation *simulation, uint32_t line)
+{
+    CHECK(simulation->objection_count < COUNT(simulation->objections));
+    struct objection *objection = &simulation->objections[simulation->objection_count++];
+    objection->line = line;
+    return (struct out){ objection->text, sizeof(objection->text), 0 };
+}
+
+/* Collect the reasons for which `sim` would not pass a run that has not failed. An empty plan is
+ * free play, which becomes a test when it is saved. */
+static void judge(struct simulation *simulation, const struct run_result *result)
+{
+    if (result->end != PLAN_DONE || plan_is_empty(&simulation->plan)) return;
+
+    const struct attempt_list *attempts = &result->attempts;
+    const struct attempts *lack = attempt_list_find_lack(attempts);
+    const struct caveat_list *caveats = &result->caveats;
+    for (const struct caveat *item = caveats->items; item < caveats->items + caveats->count;
+         item++) {
+        bool is_implied = lack != NULL && item->kind == CAVEAT_UNCHECKED_HISTORY;
+        if (item->consequence < CONSEQUENCE_FAILURE || is_implied) continue;
+
+        struct out out = add_objection(simulation, line_of(item));
+        out_add(&out, "%s", item->text);
+    }
+
+    for (const struct attempts *item = attempts->items; item < attempts->items + attempts->count;
+         item++) {
+        bool is_futile = item->worked == 0 && attempts_caveat(item) == CAVEAT_NEVER_WORKED;
+        if (lack != NULL ? item != lack : !is_futile) continue;
+
+        struct out out = add_objection(simulation, 0);
+        attempts_describe(&out, item);
+    }
+}
+
+static err_t parse(const char *text, struct plan *plan, uint32_t *wrong_line)
+{
+    if (text[strspn(text, " \t\r\n")] == '\0')
+        return err_set(ERR_INPUT, "the plan is empty; begin with `cluster 5 preset watch`");
     if (strlen(text) > TEXT_KIB_MAX << 10)
         return err_set(ERR_INPUT, "the plan is too long for the playground (at most %d KiB)",
                        TEXT_KIB_MAX);
 
     struct parse_error error = { 0 };
-    if (plan_parse(text, strlen(text), plan, &error) != ERR_OK)
+    if (plan_parse(text, strlen(text), plan, &error) != ERR_OK) {
+        *wrong_line = error.line;
         return err_set(ERR_INPUT, SIMULATION_FILE ":%u:%u: %s", error.line, error.column,
                        error.text);
+    }
     if (plan->peers + plan->spares > PEERS_MAX)
         return err_set(ERR_INPUT, "the plan has too many peers for the playground (at most %d)",
                        PEERS_MAX);
 
     for (size_t i = 0; i < plan->count; i++) {
         const struct command *command = plan->steps[i].command;
-        if (command != NULL &&
-            node_restrictions_check(command, (struct coverage){ 0 }, true) != ERR_OK)
-            return err_prefix(ERR_INPUT, SIMULATION_FILE ":%u: %s", plan->steps[i].line,
-                              verb_rows[command->verb].word);
+        if (command == NULL ||
+            node_restrictions_check(command, (struct coverage){ 0 }, true) == ERR_OK)
+            continue;
+
+        *wrong_line = plan->steps[i].line;
+        return err_prefix(ERR_INPUT, SIMULATION_FILE ":%u: %s", *wrong_line,
+                          verb_rows[command->verb].word);
     }
     return ERR_OK;
 }
@@ -204,10 +270,19 @@ static uint64_t failure_ns(const struct recording *recording)
     return recording_event(recording, at, &event) ? event.time_ns : TIME_NEVER;
 }
 
+uint32_t simulation_find_wrong_line(const char *text)
+{
+    struct plan plan = { 0 };
+    uint32_t line = 0;
+    parse(text, &plan, &line);
+    plan_free(&plan);
+    return line;
+}
+
 struct simulation *simulation_new(const char *text, const struct bug *bug, bool is_staged)
 {
     struct simulation *simulation = xcalloc(1, sizeof(*simulation));
-    if (parse(text, &simulation->plan) != ERR_OK) {
+    if (parse(text, &simulation->plan, &(uint32_t){ 0 }) != ERR_OK) {
         simulation_free(simulation);
         return NULL;
     }
@@ -215,7 +290,7 @@ struct simulation *simulation_new(const char *text, const struct bug *bug, bool 
     simulation->bug = bug;
     simulation->is_staged = is_staged;
     if (is_staged) simulation->plan.settings = lesson_settings(&simulation->plan);
-    simulation->end_ns = TIME_NEVER;
+    simulation->end_ns = simulation->healed_ns = TIME_NEVER;
 
     struct observer observer = { .simulation = simulation };
     page_writer_open(&observer.pages, &observer.recorder, &simulation->plan);
@@ -235,7 +310,8 @@ struct simulation *simulation_new(const char *text, const struct bug *bug, bool 
         .is_staged = is_staged,
     };
     struct run_result result;
-    runner_run_in_memory(&config, &simulation->plan, NULL, &result);
+    runner_run_in_memory(&config, &simulation->plan, &(struct tap){ 0 }, &result);
+    if (!is_staged && simulation->limit == NULL) judge(simulation, &result);
     add_last_page(&observer, &result);
     if (is_staged && result.end != PLAN_UNSAFE) result.violation = (struct violation){ 0 };
 

@@ -5,6 +5,8 @@
 #ifndef CTL_PLAYGROUND_SIMULATION_H
 #define CTL_PLAYGROUND_SIMULATION_H
 
+#include "base/results/attempts.h"
+#include "base/results/caveat.h"
 #include "check/history/history.h"
 #include "ctl/branch/branch.h"
 #include "node/bugs/bug.h"
@@ -19,6 +21,11 @@ struct client_write {
     uint64_t gave_up_ns; /* when the client stopped waiting, or TIME_NEVER */
     uint32_t peer;       /* the only peer that was asked, or 0 */
     char line[256];      /* such as "put x 1 on 2" */
+};
+/* A reason for which `ringside sim` would not pass the plan, although its run has not failed. */
+struct objection {
+    uint32_t line; /* or 0 */
+    char text[CAVEAT_TEXT_SIZE];
 };
 struct simulation {
     char *text;
@@ -36,11 +43,16 @@ struct simulation {
     uint32_t page_count;
     struct client_write writes[SIMULATION_WRITES_MAX]; /* the first ones to end */
     size_t write_count;
+    uint64_t healed_ns; /* of the first `heal` after a cut, or TIME_NEVER */
+    struct objection objections[CAVEATS_MAX + ATTEMPT_KINDS_MAX];
+    size_t objection_count;
 };
 
 /* Run a plan. `bug` may be NULL. Return NULL if the plan is invalid or too large; err_context()
  * then has a line for the user. */
 struct simulation *simulation_new(const char *text, const struct bug *bug, bool is_staged);
+/* Return the line for which simulation_new() refuses a plan, or 0. */
+uint32_t simulation_find_wrong_line(const char *text);
 /* Run the plan of branch_with_new_future(). Return NULL if there can be no such run; err_context()
  * then has a line for the user. */
 struct simulation *simulation_branch(const struct simulation *old, struct plan_place place,

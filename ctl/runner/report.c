@@ -345,7 +345,13 @@ void report_last_remarks(const struct test_point *point, struct tap *tap)
 
     bool counts_from_zero = program_has(point->options->shared.program.kind, COUNTS_FROM_ZERO);
     if (counts_from_zero && totals->failures.seed_count > 0) tap_comment(tap, COURSE_NUMBERS);
-    if (report_is_single_run(point)) result_print_logs(&point->outcome->artifacts, tap);
+    if (!report_is_single_run(point)) return;
+
+    /* a failure names its files itself */
+    const char *page = point->options->shared.exports.html;
+    bool has_page = page != NULL && strcmp(page, "-") != 0 && point->outcome->file_error[0] == '\0';
+    if (has_page && totals->failures.seed_count == 0) tap_comment(tap, "web page: %s", page);
+    result_print_logs(&point->outcome->artifacts, tap);
 }
 
 /* ---- a failure ---- */

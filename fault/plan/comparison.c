@@ -10,7 +10,7 @@
 #define FIELD_ROW(name, word, member, help) { word, STATE_BIT(member), help },
 const struct field_row field_rows[FIELD_COUNT] = { FIELD_LIST(FIELD_ROW) };
 
-#define SEE_HELP "(for a list: ringside help expect)"
+#define SEE_HELP (HAS_HELP_COMMAND ? " (for a list: ringside help expect)" : "")
 
 static const char relation_signs[] = "=<>";
 static const char *const after_peers[] = { "within", "for", "to" };
@@ -77,8 +77,8 @@ err_t comparison_refuse_types(const struct comparison *comparison)
         struct suggestion suggestion = suggestion_for(word);
         for (enum rpc rpc = 0; rpc < RPC_COUNT; rpc++)
             suggestion_consider(&suggestion, rpc_words[rpc]);
-        return err_set(ERR_INPUT, "'%s' is no field, event or kind of message%s " SEE_HELP, word,
-                       suggestion.text);
+        return err_set(ERR_INPUT, "'%s' is no field, event or kind of message%s%s", word,
+                       suggestion.text, SEE_HELP);
     }
     return ERR_OK;
 }
@@ -218,9 +218,9 @@ static void parse_subject(struct line_parser *line, uint32_t peers, struct compa
     if (comparison->measure == MEASURE_MESSAGES) {
         if (line_is(line, "on") && comparison->kinds.at[0].rpcs == 0)
             line_error(line,
-                       "`on` needs a field or an event, and '%s' is neither " SEE_HELP
-                       "; messages have `from PEERS` and `to PEERS`",
-                       comparison->kinds.at[0].type);
+                       "`on` needs a field or an event, and '%s' is neither%s; messages have `from "
+                       "PEERS` and `to PEERS`",
+                       comparison->kinds.at[0].type, SEE_HELP);
         else if (line_is(line, "on"))
             line_error(line, "name the links of messages with `from PEERS` and `to PEERS`");
         if (line_accept(line, "from")) parse_peers(line, peers, true, on);

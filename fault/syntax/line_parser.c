@@ -550,7 +550,7 @@ static void refuse_word(struct line_parser *line, const char *description,
     out_add(&text, "expected %s", description);
     out_found(&text, line);
     out_add(&text, "%s", suggestion.text);
-    if (topic != NULL) out_add(&text, " (for a list: ringside help %s)", topic);
+    if (topic != NULL && HAS_HELP_COMMAND) out_add(&text, " (for a list: ringside help %s)", topic);
 
     line->error->suggestion = suggestion.word;
     fail(line);

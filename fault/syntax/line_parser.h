@@ -17,6 +17,13 @@
 
 #include "base/text.h"
 
+/* Errors point to `ringside help`, except in a browser. */
+#ifdef __EMSCRIPTEN__
+constexpr bool HAS_HELP_COMMAND = false;
+#else
+constexpr bool HAS_HELP_COMMAND = true;
+#endif
+
 struct parse_error {
     uint32_t line, column; /* line and column start at 1; the column is counted in bytes */
     char text[512]; /* the message, such as "expected a peer (1..63, leader, ...), found 'lead'" */

@@ -167,3 +167,11 @@ bool in_flight_event(struct in_flight *in_flight, const struct trace_event *even
     *transit = in_flight->ended[(in_flight->ended_count - 1) % IN_FLIGHT_ENDED];
     return true;
 }
+
+uint32_t in_flight_count_held(const struct in_flight *in_flight)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < in_flight->count; i++)
+        count += transit_is_held(&in_flight->transit[i]);
+    return count;
+}

@@ -48,5 +48,11 @@ struct in_flight {
  * ended a message, which is copied to *transit. */
 bool in_flight_event(struct in_flight *in_flight, const struct trace_event *event, uint64_t seen_ns,
                      struct transit *transit);
+/* Return true if the message waits until a command delivers it. */
+static inline bool transit_is_held(const struct transit *transit)
+{
+    return transit->end == 0 && transit->deliver_at_ns == TIME_NEVER;
+}
+uint32_t in_flight_count_held(const struct in_flight *in_flight);
 
 #endif

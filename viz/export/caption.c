@@ -78,11 +78,18 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
     return true;
 }
 
-void caption_of_row(const struct space_time_row *row, char *caption, size_t size)
+void caption_of_row(const struct space_time_row *row, const struct cluster_state *cluster,
+                    char *caption, size_t size)
 {
     if (caption_of_message(&(struct out){ caption, size, 0 }, row)) return;
     if (trace_confirms_kill(&row->event)) { /* the signal is a detail, and may be simulated */
         snprintf(caption, size, "peer %u is dead", row->event.other);
+        return;
+    }
+
+    if (row->event.kind == TRACE_UNSAFE && summary_stopped_peer(cluster) != PEER_NONE) {
+        snprintf(caption, size, "peer %u stops at a " BROKEN_INVARIANT,
+                 summary_stopped_peer(cluster));
         return;
     }
 

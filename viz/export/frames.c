@@ -176,7 +176,8 @@ static void paint_row(struct painter *painter, uint64_t back)
     painter->frame.event = row->event;
     painter->frame.mark = mark_of(&row->event);
     painter->frame.row = painter->rows.rows - back;
-    caption_of_row(row, painter->frame.caption, sizeof(painter->frame.caption));
+    caption_of_row(row, &painter->model->cluster, painter->frame.caption,
+                   sizeof(painter->frame.caption));
     write_brief(&painter->frame);
     mark_write(painter, row->event);
     if (painter->frame.mark == FRAME_MARK_FAILURE &&

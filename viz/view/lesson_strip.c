@@ -4,6 +4,7 @@
 #include "base/kept_text.h"
 #include "base/text.h"
 #include "replay/model/entries.h"
+#include "replay/model/summary/summary.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
@@ -151,6 +152,7 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
 const char *strip_violation_title(const struct view *view, const struct model *model,
                                   const char *title)
 {
+    if (summary_stopped_peer(&model->cluster) != PEER_NONE) return BROKEN_INVARIANT;
     if (!strip_is_active(view)) return title;
 
     uint64_t index = model->cluster.log_end;

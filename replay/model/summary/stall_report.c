@@ -31,6 +31,10 @@ static bool is_transient(const struct diagnosis *diagnosis, const struct cluster
     bool is_step_mode = state->page.holding != 0 && state->clock.rate_ppm == 0;
     if (is_step_mode || has_finding(diagnosis, FINDING_STARTING)) return true;
 
+    /* a held message may be all that the peers wait for */
+    bool has_held = state->is_simulated && in_flight_count_held(&state->in_flight) > 0;
+    if (has_held && !diagnosis->has_obstacle) return true;
+
     bool is_disrupted = has_finding(diagnosis, FINDING_DISRUPTS) ||
                         has_finding(diagnosis, FINDING_NO_LASTING_LEADER) ||
                         has_finding(diagnosis, FINDING_REMOVED_DISRUPTS);

@@ -3,6 +3,7 @@
 #include "replay/model/summary/summary.h"
 
 #include "base/text.h"
+#include "base/words/violation_text.h"
 
 #include "replay/model/summary/quorum_text.h"
 #include <ctype.h>
@@ -147,6 +148,14 @@ static bool has_crashed(const struct cluster_state *state, uint32_t id)
     return state->page.violations > 0 && violation_is_crash(failure) && failure->peer == id;
 }
 
+uint32_t summary_stopped_peer(const struct cluster_state *state)
+{
+    const struct violation *failure = &state->page.first_violation;
+    bool has_failed_check =
+        state->page.violations > 0 && violation_kind(failure) == FAILURE_INTERNAL_ERROR;
+    return has_failed_check ? failure->peer : PEER_NONE;
+}
+
 static peer_set crashed_peers(const struct cluster_state *state)
 {
     peer_set crashed = 0;
@@ -176,6 +185,7 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
     enum standing standing = state_standing(state, id);
 
     if (has_crashed(state, id)) return "crashed";
+    if (id == summary_stopped_peer(state)) return "stopped";
     if (is_dead && standing == STANDING_OUTSIDER) return "dead outsider";
     if (!peer->process.alive && peer->process.is_damaged) return "dead (disk)";
     if (!peer->process.alive) return is_dead ? "dead" : "not started";
@@ -648,6 +658,16 @@ static void describe_deaths(struct summary *summary, const struct cluster_state 
     describe_fault(summary, dead & ~crashed, FINDING_DEAD);
 }
 
+/* In a live cluster, the header says that messages are held. */
+static void describe_held(struct summary *summary, const struct cluster_state *state)
+{
+    uint32_t count = state->is_simulated ? in_flight_count_held(&state->in_flight) : 0;
+    if (count == 0) return;
+
+    struct out out = begin_sentence(summary);
+    out_add(&out, "%u message%s held.", count, count == 1 ? " is" : "s are");
+}
+
 void summary_write(const struct cluster_state *state, const struct stall_report *stall,
                    struct summary *summary)
 {
@@ -696,6 +716,7 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
         /* the whole cause names those that matter */
         if (!stall->is_abridged) dead = paused = failing = slow = 0;
     }
+    if (names_stall) describe_held(summary, state);
     describe_election(summary, state, working, waiting);
     describe_change(summary, state);
 
@@ -757,6 +778,11 @@ void summary_add_failure(const struct cluster_state *state, struct summary *summ
     if (violation_is_crash(failure)) {
         summary_name_peers(&out, crashed_peers(state) | peer_bit(failure->peer));
         out_add(&out, " crashed.");
+    } else if (summary_stopped_peer(state) != PEER_NONE) {
+        out_add(&out, "Peer %u has stopped.", failure->peer);
+        summary->count = 1; /* the other sentences take that peer for a running one */
+        out = begin_sentence(summary);
+        summary_add_sentence(&out, violation_broken_invariant(failure));
     } else if (kind == FAILURE_LINEARIZABILITY) out_add(&out, "A client got a wrong answer.");
     else if (failure_is_rule(kind)) out_add(&out, "%s is broken.", failure_rule_name(kind));
     else summary_add_sentence(&out, failure_title(kind));

@@ -11,6 +11,8 @@
 
 /* The course numbers its peers from 0, and gives each one its own number in a variable `me`. */
 #define COURSE_NUMBERING "peer 1 has me = 0"
+/* The title of the failure if summary_stopped_peer() has found a peer. */
+#define BROKEN_INVARIANT "broken invariant"
 
 enum { SUMMARY_SENTENCES = 21, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
@@ -24,6 +26,8 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
                    struct summary *summary);
 /* Put the cluster's failure before the other sentences, such as "Peer 2 crashed." */
 void summary_add_failure(const struct cluster_state *state, struct summary *summary);
+/* Return the peer that has stopped at a failed CHECK, or 0. */
+uint32_t summary_stopped_peer(const struct cluster_state *state);
 /* Write a clause that starts in lower case as a sentence, with a capital letter and a period. */
 void summary_add_sentence(struct out *out, const char *clause);
 /* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */

@@ -263,6 +263,18 @@ static void guide_ends_after_a_late_write(void **state)
     assert_string_equal(text_of(json_object_get(reply, "guide"), "title"), "You have lost a write");
 }
 
+static void guide_explains_an_early_heal(void **state)
+{
+    UNUSED(state);
+    run(LED_BY_1 "at 1s partition 1 2 | 3 4 5\nput x 1 on 1 nowait\nat 1.2s heal\nat 9s\n");
+    json_decref(state_at(8));
+    assert_string_equal(text_of(json_object_get(reply, "guide"), "title"),
+                        "Healed too early to lose a write");
+
+    json_decref(state_at(0.9));
+    assert_string_equal(text_of(json_object_get(reply, "guide"), "title"), "Can you lose a write?");
+}
+
 static void suggested_partition_leaves_a_running_majority(void **state)
 {
     UNUSED(state);
@@ -495,6 +507,140 @@ static void every_bug_has_the_verdict_of_sim(void **state)
     }
 }
 
+static void run_bug(const struct bug *bug)
+{
+    struct excerpt plan = bug_plan(bug);
+    call(json_pack("{ss,ss,ss%}", "call", "run", "bug", bug->name, "plan", plan.text, plan.bytes));
+}
+
+static void every_bug_has_its_own_explanation(void **state)
+{
+    UNUSED(state);
+    json_t *seen = json_object();
+    for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
+        run_bug(bug);
+        call(json_pack("{ss,sI}", "call", "explain", "position", (json_int_t)1 << 40));
+
+        const char *text = text_of(json_array_get(json_object_get(reply, "steps"), 0), "text");
+        if (json_object_get(seen, text) != NULL)
+            fail_msg("%s and %s: %s", text_of(seen, text), bug->name, text);
+        json_object_set_new(seen, text, json_string(bug->name));
+    }
+    json_decref(seen);
+}
+
+static const struct stop_row {
+    const char *name, *headline;
+    size_t peer, entries;
+} stop_rows[] = {
+    { "apply-all", "The peer applied an uncommitted entry.", 1, 1 },
+    { "next-below-match", "The leader would send an entry that the follower already has.", 1, 4 },
+    { "append-deleted-again", "The peer replaces an entry that is in its snapshot.", 2, 3 },
+    { "old-snapshot-installed", "The peer deletes entries that its snapshot does not cover.", 3,
+      2 },
+};
+
+static void stopped_peer_shows_its_bug(void **state)
+{
+    const struct stop_row *row = *state;
+    run_bug(bug_find(row->name));
+    char *whole = json_dumps(reply, 0);
+    assert_null(strstr(whole, "internal error"));
+    free(whole);
+
+    json_decref(state_at(1e3));
+
+    const json_t *shown = json_object_get(reply, "state");
+    assert_string_equal(json_string_value(json_array_get(json_object_get(shown, "summary"), 1)),
+                        row->headline);
+    assert_string_equal(text_of(shown, "violation"), "broken invariant");
+
+    const json_t *peer = json_array_get(json_object_get(shown, "peers"), row->peer - 1);
+    assert_string_equal(text_of(peer, "title"), "stopped");
+    assert_true(json_is_integer(json_array_get(json_object_get(peer, "log"), row->entries - 1)));
+}
+
+/* ---- verdicts on plans ---- */
+
+static const struct objection_row {
+    const char *name, *plan;
+    int line; /* of the first objection, or -1 if `sim` passes the plan */
+} objection_rows[] = {
+    { "kill_without_a_leader_is_marked", WATCH "kill leader\nat 9s\n", 2 },
+    { "hold_without_a_catch_is_marked", LED_BY_1 "hold of InstallSnapshot\nat 9s\n", 4 },
+    { "peer_that_is_named_twice_is_marked", LED_BY_1 "kill 2 2\nat 9s\n", 4 },
+    { "writes_that_never_work_are_named", LED_BY_1 "kill 2 3 4 5\nload put 5/s\nat 20s\n", 0 },
+    { "optional_fault_may_miss", "cluster 5 faults optional\nkill leader\nput x 1\n", -1 },
+    { "needless_heal_passes", LED_BY_1 "heal\nkill leader\nat 9s\n", -1 },
+};
+
+static void plan_is_judged_as_in_sim(void **state)
+{
+    const struct objection_row *row = *state;
+    struct output output = RUN("sim", sandbox_file("a.plan", row->plan));
+    assert_int_equal(output.code == 0, row->line < 0);
+
+    run(row->plan);
+    const json_t *first = json_array_get(json_object_get(reply, "objections"), 0);
+    assert_int_equal(first != NULL ? (int)number_of(first, "line") : -1, row->line);
+    assert_contains(unwrapped(output.out), text_of(first, "text"));
+}
+
+static void refusal_names_its_line(void **state)
+{
+    UNUSED(state);
+    run(WATCH "\nkil 1\n");
+    assert_int_equal(number_of(reply, "line"), 3);
+
+    run(" \n");
+    assert_string_equal(text_of(reply, "error"),
+                        "the plan is empty; begin with `cluster 5 preset watch`");
+}
+
+/* REWRITE=1 renews the transcript. */
+static void verdicts_of_sim_match_the_transcript(void **state)
+{
+    UNUSED(state);
+    char line[1024];
+    snprintf(line, sizeof(line), "tests/harness/transcript.py '%s' tests/ctl/terminal/pages.md",
+             program_path());
+    assert_int_equal(system(line), 0);
+}
+
+/* ---- held messages ---- */
+
+static void assert_json(const json_t *json, const char *wanted)
+{
+    char *text = json_dumps(json, JSON_COMPACT);
+    assert_string_equal(text, wanted);
+    free(text);
+}
+
+static void held_messages_are_shown_until_they_leave(void **state)
+{
+    UNUSED(state);
+    run("cluster 3 preset hand\nhold of RequestVote\ntimeout 1\nat 3s drop held on 1 > 3\n"
+        "at 4s deliver\nat 9s\n");
+    char *events = json_dumps(json_object_get(reply, "events"), 0);
+    assert_contains(events, "action: hold of RequestVote");
+    assert_contains(events, "action: deliver");
+    free(events);
+
+    json_decref(state_at(3.5));
+    const json_t *shown = json_object_get(reply, "state");
+    assert_json(
+        json_object_get(shown, "messages"),
+        "[{\"from\":1,\"to\":2,\"text\":\"held: vote?\",\"kind\":\"vote\",\"isHeld\":true}]");
+    assert_json(
+        json_object_get(shown, "summary"),
+        "[\"1 message is held.\",\"No leader for 3.5 s.\",\"Peer 1 asks for votes in term 1.\"]");
+    assert_json(json_object_get(reply, "flights"), "[]");
+
+    json_decref(state_at(8));
+    assert_json(json_object_get(json_object_get(reply, "state"), "messages"), "[]");
+    assert_json(json_object_get(reply, "flights"), "[]");
+}
+
 static void bug_is_not_blamed_on_a_link(void **state)
 {
     UNUSED(state);
@@ -535,11 +681,19 @@ int main(void)
     GROUP_ROWS(hostile_rows, name, hostile_row_holds);
     GROUP_TEST(every_bug_fails_with_an_explanation);
     GROUP_TEST(bug_is_not_blamed_on_a_link);
+    GROUP_TEST(every_bug_has_its_own_explanation);
+    GROUP_ROWS(stop_rows, name, stopped_peer_shows_its_bug);
+    GROUP_ROWS_WITH(objection_rows, name, plan_is_judged_as_in_sim, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_TEST(refusal_names_its_line);
+    GROUP_TEST(verdicts_of_sim_match_the_transcript);
+    GROUP_TEST(held_messages_are_shown_until_they_leave);
+    GROUP_TEST(guide_explains_an_early_heal);
 
     const struct CMUnitTest with_files[] = { IN_SANDBOX_FAILED(every_bug_has_the_verdict_of_sim) };
     GROUP_TESTS(with_files);
 
-    TESTS_IN(MEDIUM_RUN, "endless_*", "every_*");
+    TESTS_IN(MEDIUM_RUN, "endless_*", "every_*", "verdicts_*");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("playground_engine");
 }

@@ -998,6 +998,7 @@ static void ways_back_stay_in_view_after_an_action(void **state)
         open_link(screens[i], "#lesson=5");
         click(PEER(2));
         click(OFFER("kill"));
+        assert_contains(value_of("byId('toast').innerText"), "You have left the lesson");
         assert_string_equal(value_of(IS_IN_VIEW("[data-do=undo]")), "true");
         assert_string_equal(value_of(IS_IN_VIEW("[data-do=return]")), "true");
     }
@@ -1012,7 +1013,7 @@ static void note_covers_no_button(void **state)
         click_in_menu("[data-do=share]");
         AWAIT("byId('toast').innerText");
         assert_string_equal(
-            value_of("(note => [...document.querySelectorAll('button, a')].map(node => "
+            value_of("(note => [...document.querySelectorAll('button, a, .headline')].map(node => "
                      "node.getBoundingClientRect()).filter(box => "
                      "box.left < note.right && box.right > note.left && box.top < note.bottom && "
                      "box.bottom > note.top).length)(byId('toast').getBoundingClientRect())"),
@@ -1071,6 +1072,149 @@ static void museum_shows_rules_and_their_entries(void **state)
             value_of("/o\\.\\.\\.|Later, needless/.test(byId('sentences').textContent)"), "false");
     }
     assert_string_equal(value_of("document.querySelectorAll('.logs .named').length > 0"), "true");
+}
+
+static void story_of_a_bug_stays_at_its_stop(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "#bug=apply-all");
+    click("[data-do=end]");
+    assert_contains(value_of("byId('guide').innerText"), "A peer applied all entries in its log");
+    assert_string_equal(value_of("/internal error/i.test(document.body.innerText)"), "false");
+}
+
+/* ---- the editor ---- */
+
+static void run_in_editor(const char *quoted_plan)
+{
+    char script[256];
+    snprintf(script, sizeof(script), "byId('editor').value = %s", quoted_plan);
+    value_of("perform('edit')");
+    settle();
+    value_of(script);
+    click("[data-do=apply]");
+}
+
+static void editor_stays_on_a_phone_only_to_mark_a_line(void **state)
+{
+    UNUSED(state);
+    open_plan(&low_phone, NULL);
+    run_in_editor("'cluster 3\\nkill leader\\nat 9s'");
+    assert_contains(value_of("byId('error').innerText"), "no effect: line 2: kill leader");
+    assert_contains(value_of("byId('editor').style.backgroundPositionY"), "1lh");
+
+    run_in_editor("'cluster 3\\n<b>frobnicate</b>'");
+    assert_string_equal(value_of("/ringside help/.test(byId('error').innerText)"), "false");
+    assert_string_equal(value_of("byId('error').children.length"), "0");
+
+    run_in_editor("'cluster 3\\nwait leader\\nkill leader\\nat 9s'");
+    assert_string_equal(value_of("byId('editor').checkVisibility()"), "false");
+}
+
+static void copied_link_names_the_edits_that_it_lacks(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1);
+    value_of("byId('editor').value += 'kill 1'");
+    click_in_menu("[data-do=share]");
+    AWAIT("byId('toast').innerText.endsWith('It lacks the edits that have not run.')");
+}
+
+/* ---- what must stay in place ---- */
+
+#define PLACES_OF_OFFERS                                                                           \
+    "[...byId('selection').querySelectorAll('.actions button')].map(one => "                       \
+    "one.getBoundingClientRect().top)"
+
+static void action_does_not_move_the_buttons_of_a_peer(void **state)
+{
+    UNUSED(state);
+    const struct browser_screen *const screens[] = { &laptop, &low_phone };
+    for (size_t i = 0; i < COUNT(screens); i++) {
+        open_plan(screens[i], LED_BY_1 "at 9s\n");
+        go_to(2);
+        click(PEER(1));
+        char *before = xstrdup(value_of(PLACES_OF_OFFERS));
+
+        click(OFFER("kill"));
+        assert_string_equal(value_of(PLACES_OF_OFFERS), before);
+        free(before);
+    }
+}
+
+/* Unlike reload(), this keeps the entry of the browser's history. */
+static void reload_in_place(void)
+{
+    value_of("window.isOld = true, location.reload()");
+    AWAIT("!window.isOld && typeof page === 'object'");
+    settle();
+}
+
+static void undo_and_predictions_survive_a_reload(void **state)
+{
+    UNUSED(state);
+    open_plan(&laptop, LED_BY_1 "at 9s\n");
+    go_to(2);
+    click(PEER(1));
+    click(OFFER("kill"));
+    reload_in_place();
+    click("[data-do=undo]");
+    assert_string_equal(value_of("page.run.plan"), LED_BY_1 "at 9s\n");
+    assert_string_equal(value_of("[player.frame.time, button('undo').ariaDisabled]"), "2,true");
+
+    open_link(&laptop, "#lesson=2&page=2");
+    click("#choices button");
+    reload_in_place();
+    click("[data-do=page]");
+    assert_string_equal(value_of("byId('answer').className"), "wrong");
+}
+
+static void going_back_while_a_lesson_loads_keeps_the_history(void **state)
+{
+    UNUSED(state);
+    open_link(&laptop, "");
+
+    /* the engine answers only after the visitor has gone back */
+    value_of("engine.call = (call => async (...request) => { "
+             "  if (!window.hasGoneBack) await new Promise(resolve => { "
+             "    hasGoneBack = true; addEventListener('hashchange', resolve); history.back(); }); "
+             "  return call.apply(engine, request); })(engine.call), location.hash = 'lesson=3'");
+    AWAIT("window.hasGoneBack && player.tasks.length === 0");
+    assert_string_equal(value_of("[location.hash, document.body.matches('.home')]"), ",true");
+
+    value_of("history.forward()");
+    AWAIT("location.hash === '#lesson=3&page=1'");
+}
+
+/* ---- a teacher's texts ---- */
+
+#define LONG_CHOICE                                                                                \
+    "choice \"The leader keeps the entry in its log until a majority has stored it, and then "     \
+    "tells the client that all is well\"\n"
+
+static void hidden_choices_have_a_sign(void **state)
+{
+    UNUSED(state);
+    open_plan(&projector, LED_BY_1 "say Choose.\nwith " LONG_CHOICE "with " LONG_CHOICE
+                                   "with " LONG_CHOICE "with right-" LONG_CHOICE "say Done.\n");
+    AWAIT("!byId('more').hidden");
+    click("#more");
+    AWAIT("byId('words').scrollTop > 0");
+}
+
+static void texts_keep_their_direction_and_backquotes(void **state)
+{
+    UNUSED(state);
+    open_plan(&low_phone, LED_BY_1 "say \"Raft ينتخب قائدا.\"\nwith right-choice نعم\n"
+                                   "say \"`Keys` and one ` stay.\"\n");
+    assert_string_equal(value_of("getComputedStyle(byId('text')).direction"), "rtl");
+
+    value_of("perform('choose', 0), perform('page')");
+    settle();
+    assert_string_equal(value_of("getComputedStyle(byId('text')).direction"), "ltr");
+    assert_string_equal(value_of("byId('text').textContent"), "Keys and one ` stay.");
+    assert_string_equal(value_of("byId('answer').firstChild.getBoundingClientRect().bottom < 570"),
+                        "true");
 }
 
 /* ---- lessons on a phone ---- */
@@ -1307,6 +1451,14 @@ int main(void)
     GROUP_TEST(lessons_follow_each_other);
     GROUP_TEST(pages_about_a_read_show_the_client);
     GROUP_TEST(museum_shows_rules_and_their_entries);
+    GROUP_TEST(story_of_a_bug_stays_at_its_stop);
+    GROUP_TEST(editor_stays_on_a_phone_only_to_mark_a_line);
+    GROUP_TEST(copied_link_names_the_edits_that_it_lacks);
+    GROUP_TEST(action_does_not_move_the_buttons_of_a_peer);
+    GROUP_TEST(undo_and_predictions_survive_a_reload);
+    GROUP_TEST(going_back_while_a_lesson_loads_keeps_the_history);
+    GROUP_TEST(hidden_choices_have_a_sign);
+    GROUP_TEST(texts_keep_their_direction_and_backquotes);
     GROUP_TEST(more_scrolls_and_chooses_nothing);
     GROUP_TEST(lesson_in_chinese_works_on_a_phone);
     GROUP_TEST(exported_plan_stops_at_each_page);

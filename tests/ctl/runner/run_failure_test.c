@@ -103,7 +103,7 @@ static const struct failure_row {
       "sim",
       "apply-all",
       "cluster 3 seed 1\nload put 10/s\nwait 1s\n",
-      " stopped: internal error",
+      " stopped: the peer applied an uncommitted entry",
       { "plan <<PLAN_STEP line=2 command='load put 10/s'>>" } },
 };
 

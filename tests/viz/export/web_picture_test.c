@@ -37,6 +37,15 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "document.querySelector('.log').getBoundingClientRect().bottom < "
                     "byId('controls').getBoundingClientRect().top",
                     "true");
+
+    /* in a low one, the whole picture and the steps are in view */
+    browser_set_screen(browser, &(struct browser_screen){ 390, 664, true, false });
+    char *is_in_view = browser_evaluate(
+        browser, "document.querySelector('.logs').getBoundingClientRect().bottom <= "
+                 "byId('story').getBoundingClientRect().top && "
+                 "byId('numbers').getBoundingClientRect().bottom <= 664");
+    assert_string_equal(is_in_view, "true");
+    free(is_in_view);
 }
 
 static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"

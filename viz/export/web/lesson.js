@@ -1,6 +1,7 @@
 /* The pages of a lesson in the player (player.js): their texts, predictions and exercises, and the
  * handout. A page is a frame with the mark "p", and its `lesson` stays until the next page. */
 let shownLesson;
+const QUOTED = /`([^`]+)`(s\b|)/g;
 
 /* Complete a page from web_state.c. `asked` is the page whose question this page answers. */
 function readPage(page, previous) {
@@ -11,32 +12,40 @@ function readPage(page, previous) {
 
 const pagesOf = ({title}) => player.story.pages.filter(page => page.lesson.title === title);
 const firstSentence = ({text}) =>
-    (text || "Exercise").replaceAll("`", "").match(/^.*?([.?!](?=\s|$)|[。？！])|^.*/)[0];
+    (text || "Exercise").replace(QUOTED, "$1$2").match(/^.*?([.?!؟](?=\s|$)|[。？！])|^.*/)[0];
+/* The key of a prediction. A plan may have been edited since, so its place alone would not do. */
+const keyOf = lesson => JSON.stringify([
+  player.story.pages.findIndex(page => page.lesson === lesson), lesson.question, lesson.choices
+]);
 
 /* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked
  * word. A citation stays on one line, and so does a name such as "term-4" or "peer 5". */
-const markUp = text =>
-    text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`")
-        .split("`")
-        .flatMap(
-            (part, i) => i % 2
-                ? make("kbd", {}, part)
-                : part.split(/(\[(?:Raft|Thesis) .*?\]|\b(?:[Tt]erm|[Pp]eer|[Ii]ndex)[- ]\d+)/)
-                      .map(
-                          (words, j) => make(
-                              j % 2 && words[0] === "[" ? "cite" : "span",
-                              j % 2 ? {class: "unbroken"} : {}, words)));
+function markUp(text) {
+  const UNBROKEN = /(\[(?:Raft|Thesis) .*?\]|\b(?:[Tt]erm|[Pp]eer|[Ii]ndex)[- ]\d+)/;
+  const markWords = (words, i) =>
+      make(i % 2 && words[0] === "[" ? "cite" : "span", i % 2 ? {class: "unbroken"} : {}, words);
+
+  /* plain text, a quoted word and its ending take turns */
+  return text.split(QUOTED).flatMap((part, i, parts) => {
+    if (i % 3 === 0) return part.split(UNBROKEN).map(markWords);
+    return i % 3 === 1 ? make("kbd", {dir: "auto"}, part + parts[i + 1]) : [];
+  });
+}
 
 function titleOf(lesson) {
   const number = lesson.number ? `Raft lesson ${lesson.number}` : "Raft",
         first = lesson.name.slice(0, 1), rest = lesson.name.slice(1);
-  return [make("small", {}, number), " ", first.toUpperCase() + rest];
+  return [make("small", {}, number), " ", make("bdi", {}, first.toUpperCase() + rest)];
 }
 
 /* Return the answer to a page's exercise or prediction, or undefined if the page has neither. */
 const answerOf = ({solution, choices, right}) => solution ?? choices[right];
 
-const asSentence = text => /[.?!。？！]$/.test(text) ? text : `${text}.`;
+const asSentence = text => /[.?!؟。？！]$/.test(text) ? text : `${text}.`;
+
+const labeled = (name, text) => make("span", {}, `${name} ${asSentence(text)}`);
+const directionOfPage = ({text, question, choices}) =>
+    directionOf([text, question, choices].join());
 
 /* Mark up the text of a page, and emphasize the question of a prediction. */
 function textOf(lesson) {
@@ -61,12 +70,13 @@ function showPrediction({choices, choice, asked}) {
   if (!asked) return;
   byId("question").replaceChildren(...markUp(asked.question));
   const [style, verdict] = asked.choice === undefined ? ["", ""]
-      : asked.choice === asked.right                  ? ["right", "Right! "]
-                                                      : ["wrong", "Not quite. "];
+      : asked.choice === asked.right                  ? ["right", "Right!"]
+                                                      : ["wrong", "Not quite."];
   byId("answer").className = style;
   byId("answer").replaceChildren(
-      make("b", {}, verdict), `Answer: ${asSentence(asked.choices[asked.right])}`,
-      style === "wrong" ? ` You chose: ${asSentence(asked.choices[asked.choice])}` : "");
+      make("b", {dir: "ltr"}, verdict), verdict && " ",
+      labeled("Answer:", asked.choices[asked.right]),
+      ...style === "wrong" ? [" ", labeled("You chose:", asked.choices[asked.choice])] : []);
 }
 
 /* Store the reader's prediction. Without a choice, move on to the next one. */
@@ -76,6 +86,7 @@ function choose(choice) {
   lesson.choice = +(choice ?? ((lesson.choice ?? -1) + 1) % buttons.length);
   buttons.forEach((item, i) => item.setAttribute("aria-pressed", i === lesson.choice));
   buttons[lesson.choice].scrollIntoView({block: "nearest"});
+  keepInHistory({predictions: {...history.state?.predictions, [keyOf(lesson)]: lesson.choice}});
 }
 
 const isUnsolved = lesson => lesson?.exercise && !lesson.isSolved;
@@ -95,13 +106,18 @@ function turnPage() {
   byId("solution").scrollIntoView({block: "nearest"});
 }
 
-/* In a narrow window, the text can end behind the bar with the buttons. */
+/* A long text scrolls in its box. In a narrow window, it ends behind the bar with the buttons. */
 function offerMore() {
-  const bar = byId("lesson").querySelector(".group"),
-        isFixed = getComputedStyle(bar).position === "fixed";
-  const hiddenHeight =
-      byId("words").getBoundingClientRect().bottom - bar.getBoundingClientRect().top;
-  byId("more").hidden = !isFixed || hiddenHeight < 4;
+  const words = byId("words"), bar = byId("lesson").querySelector(".group");
+  const isFixed = getComputedStyle(bar).position === "fixed";
+  const behindBar = words.getBoundingClientRect().bottom - bar.getBoundingClientRect().top;
+  const belowBox = words.scrollHeight - words.scrollTop - words.clientHeight;
+  byId("more").hidden = Math.max(isFixed ? behindBar : 0, belowBox) < 4;
+}
+
+function showMore() {
+  byId("words").scrollBy(0, 0.6 * byId("words").clientHeight);
+  scrollBy(0, 0.6 * innerHeight);
 }
 
 function showLesson({lesson, place}) {
@@ -125,6 +141,7 @@ function showLesson({lesson, place}) {
   document.title = lesson.title;
   document.querySelector("h1").replaceChildren(...titleOf(lesson));
 
+  byId("words").dir = directionOfPage(lesson);
   byId("text").replaceChildren(...textOf(lesson));
   showPrediction(lesson);
   byId("exercise").hidden = !lesson.exercise;
@@ -132,6 +149,8 @@ function showLesson({lesson, place}) {
   byId("solution").lastChild.replaceChildren(...markUp(lesson.solution ?? ""));
 
   for (const box of [document.scrollingElement, byId("words")]) box.scrollTop = 0;
+  if (lesson.asked?.choice !== undefined)
+    byId("answer").firstChild.scrollIntoView({block: "nearest"});
   offerMore();
 }
 
@@ -139,7 +158,9 @@ function showLesson({lesson, place}) {
 
 const drawSheet = (frame, style, heading, ...words) => make(
     "section", {class: style}, make("div", {class: "picture"}, ...pictureOf(frame, false)),
-    make("div", {}, make("h2", {}, heading), ...words));
+    make(
+        "div", {dir: frame.lesson ? directionOfPage(frame.lesson) : "ltr"}, make("h2", {}, heading),
+        ...words));
 
 function drawPrintedPage(page) {
   const {lesson} = page, {choices, exercise} = lesson;
@@ -158,7 +179,7 @@ function drawPrintedPage(page) {
 function drawAnswer(page) {
   const {lesson} = page, name = lesson.number ? `Lesson ${lesson.number}` : lesson.name;
   return make(
-      "div", {class: "answer"},
+      "div", {class: "answer", dir: directionOfPage(lesson)},
       make("h2", {}, `${name}, page ${pagesOf(lesson).indexOf(page) + 1}`),
       make("b", {}, ...markUp(lesson.question)),
       make("p", {}, "Answer: ", ...markUp(asSentence(answerOf(lesson)))));
@@ -181,7 +202,7 @@ function drawHandout() {
 
 Object.assign(actions, {
   choose,
-  more: () => scrollBy(0, 0.6 * innerHeight),
+  more: showMore,
   page: turnPage,
   "page-back": () => go(marks("p").findLast(page => page < player.frame.place))
 });
@@ -189,7 +210,7 @@ byId("pages").onchange = ({target}) => {
   perform("go", target.value);
   target.blur();
 };
-addEventListener("scroll", offerMore);
+addEventListener("scroll", offerMore, {capture: true});
 new ResizeObserver(offerMore).observe(document.body);
 new ResizeObserver(offerMore).observe(byId("words"));
 addEventListener("beforeprint", () => player.frame && drawHandout());

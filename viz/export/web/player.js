@@ -45,6 +45,17 @@ async function enqueue(task) {
     }
 }
 
+/* Keep values with this entry of the browser's history, so that they survive a reload. They are
+ * then in `history.state`. Return false if the browser refuses, as some do after many changes. */
+function keepInHistory(values, address) {
+  try {
+    history.replaceState({...history.state, ...values}, "", address);
+    return true;
+  } catch (error) {
+    return false;
+  }
+}
+
 /* ---- drawing ---- */
 
 const actionButton = (action, attributes, ...children) =>
@@ -96,6 +107,17 @@ function pictureOf({state, lesson, mark}, isNarrow, decoration) {
   return drawPicture({...state, ...layout, headline, ...decoration}, columns, isNarrow);
 }
 
+/* Scroll long logs to what the text is about: an entry, a follower's indexes, or the votes. */
+function revealInLogs() {
+  const rows = byId("picture").querySelector(".rows");
+  const subject = rows?.querySelector(".named, .probed, .pill.next, .pill.vote, .pill.rejection");
+  if (!subject) return;
+
+  const MARGIN = 8, inner = subject.getBoundingClientRect(), outer = rows.getBoundingClientRect();
+  rows.scrollLeft += Math.max(0, inner.right + MARGIN - outer.right) +
+      Math.min(0, inner.left - MARGIN - outer.left);
+}
+
 function drawStage() {
   const {frame, source, explanation} = player;
   if (!frame || byId("picture").hidden) return;
@@ -109,6 +131,7 @@ function drawStage() {
   /* on a phone, long logs scroll, and their newest entries matter most */
   if (!frame.lesson && logsWidth() > before)
     byId("picture").querySelector(".rows").scrollLeft = logsWidth();
+  if (isNarrow) revealInLogs();
 }
 
 /* In the picture, a lesson is a slide, and any other story has a large caption. */
@@ -151,6 +174,7 @@ function setStory(story) {
 
   player.story = {...story, chapters, first: pages[0]?.place ?? 0, layouts: new Map()};
   player.axis = null;
+  for (const {lesson} of pages) lesson.choice ??= history.state?.predictions?.[keyOf(lesson)];
   byId("contents").textContent = pages.length > 0 ? "Pages" : "What happened";
 }
 

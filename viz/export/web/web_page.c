@@ -350,7 +350,8 @@ static void put_title(FILE *file, const struct page *page)
     else put_source(file, recording);
     xml_put_text(file, header->bug);
     if (header->violation.reason != VIOLATION_NONE)
-        snprintf(end, sizeof(end), ": %s", failure_title(violation_kind(&header->violation)));
+        snprintf(end, sizeof(end), ": %s",
+                 web_state_failure(&header->violation, header->bug[0] != '\0').title);
     else put_topics(file, page->topics);
     xml_put_text(file, end);
 }

@@ -219,7 +219,9 @@ function followGraph() {
 /* Fit the diagram to a phone: omit the times and the label of the clients, move the lanes together,
  * and wrap the text of each row. */
 function narrowDiagram(drawing) {
-  const lanes = drawing.querySelectorAll(".h:not([style])"), width = byId("stage").clientWidth - 16;
+  const WIDTH_MIN = 200; /* a page in a hidden frame has no width */
+  const lanes = drawing.querySelectorAll(".h:not([style])");
+  const width = Math.max(WIDTH_MIN, byId("stage").clientWidth - 16);
   const lanesWidth = Math.min(22 * lanes.length, width / 2),
         end = +lanes[lanes.length - 1].getAttribute("x");
   const newX = x => 4 + (x - LEFT) * (lanesWidth - 14) / (end - LEFT),
@@ -316,7 +318,10 @@ function show(number) {
 /* Show a frame, and let the page's address link to it. */
 function showAndLink(number) {
   show(number);
+
+  const {state} = history;
   location.replace(ownLink = linkTo(current));
+  if (state) keepInHistory(state);
 }
 
 function resume() {
@@ -484,6 +489,7 @@ player.source = {
   drawHandout: drawChapterSheets,
   /* in a low window, the steps of a failure leave room only for a flat ring */
   decorate: ({lesson}) => ({
+    isFlat: document.body.matches(".explained"),
     isTall:
         innerWidth >= 900 && (lesson || innerHeight >= 860 || !document.body.matches(".explained"))
   })

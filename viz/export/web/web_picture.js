@@ -40,6 +40,14 @@ const lettersOf = text => text.match(/\P{M}\p{M}*/gu) ?? [];
 const widthOf = text =>
     lettersOf(text).reduce((sum, one) => sum + (WIDE_LETTER.test(one) ? 2 : 1), 0);
 
+/* Most words decide, because a text in Arabic or Hebrew may well begin with "Raft". */
+function directionOf(text) {
+  const words = text.match(/[\p{L}\p{M}]+/gu) ?? [];
+  const isBackward = word =>
+      /[\p{sc=Arab}\p{sc=Hebr}\p{sc=Syrc}\p{sc=Thaa}\p{sc=Nkoo}]/u.test(word);
+  return 2 * words.filter(isBackward).length >= Math.max(words.length, 1) ? "rtl" : "ltr";
+}
+
 const at = (x, y, style, ...children) =>
     make("g", {class: style, transform: `translate(${x} ${y})`}, ...children);
 const box = (width, height, rx) => make("rect", {x: -width / 2, y: -height / 2, width, height, rx});
@@ -358,7 +366,7 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawTargets
   const count = peers.length, lines = [], crosses = [], arrows = [],
         ring = {...shape, seats: seatsOf(groups, count)};
   const newest = new Map((named?.message ? [named.message] : messages)
-                             .map(({from, to, text, kind}) => [`${from} ${to}`, {text, kind}]));
+                             .map(message => [`${message.from} ${message.to}`, message]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to),
         isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
   const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
@@ -367,12 +375,12 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawTargets
       if (from === to) continue;
       const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
       const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0),
-            {text, kind} = newest.get(`${from} ${to}`) ?? {};
+            {text, kind, isHeld} = newest.get(`${from} ${to}`) ?? {};
       if (!text && isCut(from, to) && groups.length === 0 && !(isMutual && to < from)) {
         lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
         crosses.push(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
       } else if (text) {
-        const style = kind ? `message ${kind}` : "message";
+        const style = ["message", kind, isHeld && "held"].filter(Boolean).join(" ");
         lines.push(
             make("g", {class: style}, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
         arrows.push({from, link, style, text});
@@ -652,11 +660,12 @@ const drawLegend = ({commands}, name, hasFaultyLink) => make(
         ? [" ", make("span", {}, make("b", {class: "dashes"}, "– – –"), " link with faults")]
         : []);
 
-function ringOf({peers, isTall, isLesson, hidesLogs, fit}, isNarrow) {
+function ringOf({peers, isTall, isFlat, isLesson, hidesLogs, fit}, isNarrow) {
   if (fit) return fit.ring;
   if (peers.length > 5) return isNarrow ? RINGS.narrowCrowded : RINGS.crowded;
-  if (isNarrow)
-    return (isLesson && !hidesLogs) || innerHeight <= 500 ? RINGS.narrowFlat : RINGS.narrow;
+
+  const sharesHeight = isFlat || (isLesson && !hidesLogs) || innerHeight <= 500;
+  if (isNarrow) return sharesHeight ? RINGS.narrowFlat : RINGS.narrow;
   if (!isTall) return isLesson ? RINGS.plain : RINGS.flat;
   return isLesson && !hidesLogs ? RINGS.tall : RINGS.wide;
 }
@@ -692,7 +701,7 @@ function drawPicture(state, columns, isNarrow) {
   return [
     make(
         "div", {class: state.headline ? "headline" : "headline summary"},
-        make("p", {}, ...sentences), badges),
+        make("p", {dir: directionOf(state.headline || "")}, ...sentences), badges),
     make(
         "div", figureAttributes(state), hasRing ? drawRing({...state, asTarget}, ring) : "",
         state.hidesLogs && hasRing ? "" : make("div", {class: "rows"}, logs())),

@@ -3,7 +3,6 @@
 
 #include "base/events/operation_event.h"
 #include "base/json_text.h"
-#include "base/words/violation_words.h"
 #include "replay/model/client.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
@@ -207,6 +206,7 @@ static bool has_commands(const struct model *model, const struct view *view)
 static const char *condition_name(const struct cluster_state *cluster, uint32_t id)
 {
     const struct model_peer *peer = &cluster->peer[id];
+    if (id == summary_stopped_peer(cluster)) return "dead";
     if (!peer->process.alive) return peer->process.starts > 0 ? "dead" : "unknown";
     if (peer->page.disk_errno != 0 || peer->page.snapshot_errno != 0) return "disk";
     if (peer->process.paused) return "paused";
@@ -339,8 +339,41 @@ json_t *web_state_message(const struct message_event *message)
                      json_any_text(label), "kind", message_class(message));
 }
 
-/* Return the messages that can still arrive. */
-static json_t *messages_json(const struct model *model)
+/* Return the held messages of a link as one, or NULL if there are none. */
+static json_t *held_json(const struct in_flight *in_flight, uint32_t from, uint32_t to)
+{
+    const struct transit *oldest = NULL;
+    uint32_t count = 0;
+    for (const struct transit *transit = in_flight->transit;
+         transit < in_flight->transit + in_flight->count; transit++) {
+        if (!transit_is_held(transit) || transit->sent.from != from || transit->sent.to != to)
+            continue;
+        if (count++ == 0) oldest = transit;
+    }
+    if (oldest == NULL) return NULL;
+
+    json_t *json = web_state_message(&oldest->sent);
+    const char *label = json_string_value(json_object_get(json, "text"));
+    json_object_set_new(
+        json, "text", count > 1 ? json_sprintf("%u held", count) : json_sprintf("held: %s", label));
+    json_object_set_new(json, "isHeld", json_true());
+    return json;
+}
+
+void web_state_add_held(json_t *messages, const struct cluster_state *cluster)
+{
+    if (in_flight_count_held(&cluster->in_flight) == 0) return;
+
+    for (uint32_t from = 1; from <= cluster->slots; from++)
+        for (uint32_t to = 1; to <= cluster->slots; to++) {
+            json_t *held = from != to ? held_json(&cluster->in_flight, from, to) : NULL;
+            if (held != NULL) json_array_append_new(messages, held);
+        }
+}
+
+/* Return the messages that can still arrive. The held ones come last, so that their link shows
+ * them. A built-in lesson holds messages only to stage its pictures. */
+static json_t *messages_json(const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
     json_t *messages = json_array();
@@ -357,6 +390,9 @@ static json_t *messages_json(const struct model *model)
         if (!can_arrive || !message_position(model, transit, &progress)) continue;
         json_array_append_new(messages, web_state_message(&transit->sent));
     }
+
+    bool is_built_in = strip_is_active(view) && view->strip.lesson.number != 0;
+    if (!is_built_in) web_state_add_held(messages, cluster);
     return messages;
 }
 
@@ -490,7 +526,7 @@ json_t *web_state_json(const struct model *model, const struct view *view, uint6
 
     json_t *state = json_pack("{s:o,s:b,s:I,s:o,s:o}", "summary", sentences, "onlyLogs",
                               shows_only_logs(model, view), "first", (json_int_t)first, "peers",
-                              peers, "messages", messages_json(model));
+                              peers, "messages", messages_json(model, view));
 
     add_verdict(state, model, view);
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
@@ -557,13 +593,12 @@ struct web_failure web_state_failure(const struct violation *violation, bool is_
         shown.detail[0] = '\0';
 
     struct web_failure failure = { failure_title(kind), violation_describe(&shown) };
-    bool is_invariant =
-        kind == FAILURE_INTERNAL_ERROR && violation->reason != VIOLATION_CHECK_FAILED;
+    bool is_invariant = kind == FAILURE_INTERNAL_ERROR && violation->peer != PEER_NONE;
     if (!is_of_museum || !is_invariant) return failure;
 
-    failure.title = "broken invariant";
+    failure.title = BROKEN_INVARIANT;
     snprintf(failure.words.text, sizeof(failure.words.text), "peer %u has stopped: %s",
-             violation->peer, violation_words(violation->reason));
+             violation->peer, violation_broken_invariant(violation));
     return failure;
 }
 

@@ -22,6 +22,8 @@ struct web_failure {
 struct web_failure web_state_failure(const struct violation *violation, bool is_of_museum);
 /* Return a message as a new object, with the members from, to, text and kind. */
 json_t *web_state_message(const struct message_event *message);
+/* Append one such message for each link on which a plan holds messages. It has `isHeld`. */
+void web_state_add_held(json_t *messages, const struct cluster_state *cluster);
 /* Return the `title`, and the `steps` from number `first` on, as a new object. */
 json_t *web_state_explanation(const struct recording *recording,
                               const struct explanation *explanation, uint32_t first);
