@@ -450,7 +450,7 @@ rules() {
     exits 3 tests AfterCuts --seeds 1
     says 'first broken rule: .* election-safety: peer .* became leader'
     says 'becomes leader' # two lines have changed the role, so neither gets this change
-    says 'peer . reads from peer .: RequestVote'
+    says 'sends peers . .: RequestVote'
     says "changes its role in lead (raft.go:$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)), from raft.go"
 }
 
