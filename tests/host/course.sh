@@ -739,8 +739,8 @@ count_is_not_the_role() {
     printf 'cluster 5\nwait leader\n' >plan
     fails sim --no-shrink plan
     line=$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1)
-    says "changes its role in lead (raft.go:$line)"
-    never_says "changes its role in lead (raft.go:$((line + 1)))"
+    says "candidate -> leader in lead (raft.go:$line)"
+    never_says " in lead (raft.go:$((line + 1)))"
 }
 
 # An election that begins in Make is in the first report.

@@ -109,12 +109,11 @@ static void add_word(struct redaction *redaction, struct out *out, const char *p
                      const char *word)
 {
     enum program_kind kind = kind_of_option(previous);
-    if (program_has(kind, IS_BUILT) && is_in_project(word)) {
-        out_shell_word(out, word);
-    } else if (program_has(kind, IS_BUILT)) {
+    bool is_built = program_has(kind, IS_BUILT);
+    if (is_built && !is_in_project(word)) {
         add_secret(redaction, word, strlen(word));
         out_add(out, "DIR");
-    } else if (program_has(kind, RUNS_PROGRAM)) {
+    } else if (!is_built && program_has(kind, RUNS_PROGRAM)) {
         add_program(redaction, out, word);
     } else if (strcmp(previous, "--go-args") == 0) {
         struct shell_words arguments = shell_words_split(word);

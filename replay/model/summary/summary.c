@@ -289,24 +289,9 @@ static void describe_stall(struct summary *summary, const struct stall_report *s
     summary_add_sentence(&out, stall->cause);
 }
 
-uint32_t summary_seen_leader(const struct cluster_state *state)
-{
-    uint32_t leader = PEER_NONE;
-    uint64_t term = 0;
-    for (uint32_t id = 1; id <= state->slots; id++) {
-        struct last_seen seen = state->peer[id].page.seen;
-        if (!state->peer[id].process.alive || !last_seen_is(seen, LEADER) || seen.term <= term)
-            continue;
-
-        leader = id;
-        term = seen.term;
-    }
-    return leader;
-}
-
 static void add_seen_leader(struct out *out, const struct cluster_state *state)
 {
-    uint32_t leader = summary_seen_leader(state);
+    uint32_t leader = state_seen_leader(state);
     if (leader != PEER_NONE) out_add(out, "Peer %u was last seen as leader.", leader);
     else out_add(out, "The leader is unknown.");
 }
@@ -784,6 +769,6 @@ void summary_add_failure(const struct cluster_state *state, struct summary *summ
         out = begin_sentence(summary);
         summary_add_sentence(&out, violation_broken_invariant(failure));
     } else if (kind == FAILURE_LINEARIZABILITY) out_add(&out, "A client got a wrong answer.");
-    else if (failure_is_rule(kind)) out_add(&out, "%s is broken.", failure_rule_name(kind));
+    else if (failure_is_rule(kind)) out_add(&out, "%s is broken.", violation_rule_name(failure));
     else summary_add_sentence(&out, failure_title(kind));
 }

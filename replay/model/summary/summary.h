@@ -49,8 +49,6 @@ const char *summary_cut_off(const struct cluster_state *state, uint32_t id);
 bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id);
 /* Return the running peers that think they are the leader. */
 peer_set summary_leaders(const struct cluster_state *state);
-/* Return the live node without reports that was last seen to lead the newest term, or 0. */
-uint32_t summary_seen_leader(const struct cluster_state *state);
 /* Return the running peers that lead the same term as another one, which violates Election Safety.
  * If there are several such terms, return the leaders of only one. */
 peer_set summary_rival_leaders(const struct cluster_state *state);

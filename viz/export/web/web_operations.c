@@ -11,8 +11,6 @@
 #include <string.h>
 
 enum { NEIGHBORS = 2 }; /* operations to show before and after each one that conflicts */
-enum { TEXT_BYTES = 128 };
-
 static bool has_same_key(const struct trace_event *a, const struct trace_event *b)
 {
     return strcmp(operation_event_decode(a).key, operation_event_decode(b).key) == 0;
@@ -36,7 +34,7 @@ static void put_operation(FILE *file, const struct recorded_operation *recorded,
 {
     struct trace_event call = recorded->operation.bar.call, answer = recorded->operation.bar.answer;
     bool is_answered = operation_bar_is_answered(&recorded->operation.bar);
-    char text[TEXT_BYTES];
+    char text[OPERATION_TEXT_BYTES];
 
     fprintf(file, "<li><button class='%s %s' data-call=%llu data-answer=%llu><span><b>",
             conflicts ? "conflict" : "", is_answered ? "" : "open", U(recorded->call_at),

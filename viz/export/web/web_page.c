@@ -391,7 +391,8 @@ static void put_verdict(FILE *file, const struct recording *recording)
 static void put_cause(FILE *file, const struct page *page)
 {
     struct explanation steps = { 0 };
-    if (!failure_story_explain(page->first, &steps, 0) || !steps.has_summary) return;
+    if (!failure_story_explain(page->first, &steps, HARM_OUT_OF_REACH) || !steps.has_summary)
+        return;
 
     redact_explanation(page->redaction, &steps);
     fputs("<p id=cause>", file);
@@ -412,7 +413,7 @@ static void put_failure(FILE *file, const struct page *page)
     bool is_step = violation->reason == VIOLATION_STEP_FAILED;
     bool is_history = kind == FAILURE_LINEARIZABILITY;
     if (failure_is_rule(kind) && !is_history)
-        out_add(&out, "%s is broken: ", failure_rule_name(kind));
+        out_add(&out, "%s is broken: ", violation_rule_name(violation));
     if (is_step) out_add(&out, "line %u: %s", violation->line, violation->headline);
     else out_add(&out, "%s", web_state_failure(violation, is_of_museum).title);
 
@@ -519,7 +520,7 @@ static void explain(struct page *page, uint64_t to_ns)
     const struct recording *recording = page->first;
     struct explanation steps = { 0 };
     bool has_failed = recording_failure(recording) != FAILURE_NONE;
-    if (!failure_story_explain(recording, &steps, 0) && !has_failed) {
+    if (!failure_story_explain(recording, &steps, HARM_OUT_OF_REACH) && !has_failed) {
         struct recording *shown =
             recording_until(recording, recording_find_time(recording, to_ns) + 1);
         lost_entry_explain(shown, &steps);

@@ -410,7 +410,7 @@ static json_t *groups_json(const struct cluster_state *cluster)
 static json_t *trip_json(const struct model *model, const struct client_operation *operation,
                          const struct client_trip *trip)
 {
-    char text[128];
+    char text[OPERATION_TEXT_BYTES];
     struct out out = { text, sizeof(text), 0 };
     operation_event_describe(&out, &operation->bar.call);
     if (trip->is_answer || trip->is_given_up) {
