@@ -605,7 +605,7 @@ static void steps_explain_a_failed_plan_or_check(void **state)
                                          "are dead, so peer 3 has no majority",
                                          NULL });
     RUN("sim", "--no-shrink", "--bug", "apply-all", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "<<BECAME_CANDIDATE>>", "to RequestVote from", "\nCause: ",
+    assert_steps(path, (const char *[]){ "to RequestVote from", " wins term 1.", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });
 }
 
