@@ -302,6 +302,7 @@ static const struct words {
     [TRACE_ILLEGAL_STATE] = { .text = "report{s} a state that breaks {broken_rule}" },
     [TRACE_SEEN_LEADER] = { .text = "send{s} AppendEntries in term {term}" },
     [TRACE_SEEN_ENTRIES] = { .text = "show{s} entries up to {last_index}" },
+    [TRACE_LONG_TEXT] = { .text = "keep{s} a piece of a long key or value" },
     [TRACE_LAST_SEEN] = { .text = "[other?grant{s} its vote to {other}|act{s}] in term {term}" },
     [TRACE_TRAFFIC] = {
         .text =

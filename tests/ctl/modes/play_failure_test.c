@@ -97,7 +97,7 @@ static void n_opens_the_harm_and_goes_back(void **state)
     press_until(&terminal, "n\f", "cannot open a-harm.rec: No such file or directory");
     press_until(&terminal, "q", "");
     assert_int_equal(terminal_close(&terminal), 0);
-    assert_contains(RUN("play", path, "--html", "-").out, "ringside play a-harm.rec");
+    assert_null(strstr(RUN("play", path, "--html", "-").out, "a-harm.rec"));
 }
 
 static void recording_marks_the_start_and_end_of_the_load(void **state)

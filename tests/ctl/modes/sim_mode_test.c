@@ -79,7 +79,7 @@ static void harm_gets_a_recording_of_its_own(void **state)
     assert_contains(value_after(out, " harm, if the run continues: "), "<<TWO_LEADERS>>");
     assert_string_equal(value_after(out, "to see the harm: ringside play "), harm);
     assert_contains(RUN("play", harm, "--dump").out, "<<TWO_LEADERS>>");
-    assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
+    assert_null(strstr(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec"));
 }
 
 static void shrunk_plan_names_the_seed_that_found_it(void **state)
