@@ -47,8 +47,15 @@ struct message_list { /* a zeroed list is empty */
     struct waiting_message *at;
     uint64_t count, capacity;
     peer_set hiding; /* the receivers with more messages than the driver can see */
+
+    /* If `missing` is not 0, a command needs only so many more held messages that it can choose. */
+    uint64_t missing;
+    enum verb verb;
+    const struct message_filter *filter;
 };
-void message_list_add(struct message_list *list, const struct waiting_message *message);
+/* Return false if this was the last missing message. A driver that lists held messages last, and
+ * oldest first, may then stop. */
+bool message_list_add(struct message_list *list, const struct waiting_message *message);
 void message_list_sort(struct message_list *list); /* oldest first */
 
 /* Functions that return bool return false if nothing changed. Functions that return err_t leave a

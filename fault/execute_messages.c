@@ -67,10 +67,22 @@ static int compare_ages(const void *left, const void *right)
     return compare_numbers(a->number, b->number);
 }
 
-void message_list_add(struct message_list *list, const struct waiting_message *message)
+static bool is_eligible(const struct waiting_message *message, enum verb verb,
+                        const struct message_filter *filter)
+{
+    struct message_label label = { message->rpc_kind, message->type };
+    bool has_right_state = verb == VERB_KEEP ? !message->is_kept : message->is_held;
+    return has_right_state && message_filter_matches(filter, message->from, message->to, label);
+}
+
+bool message_list_add(struct message_list *list, const struct waiting_message *message)
 {
     list->at = array_reserve(list->at, &list->capacity, list->count, sizeof(*list->at));
     list->at[list->count++] = *message;
+
+    bool was_missing =
+        list->missing > 0 && message->is_held && is_eligible(message, list->verb, list->filter);
+    return !was_missing || --list->missing > 0;
 }
 
 void message_list_sort(struct message_list *list)
@@ -78,21 +90,19 @@ void message_list_sort(struct message_list *list)
     if (list->count > 0) qsort(list->at, list->count, sizeof(*list->at), compare_ages);
 }
 
-/* Return the messages, oldest first. The caller frees `at`. */
-static struct message_list list_messages(const struct execute_target *target)
+/* Return the messages, oldest first, at least up to those of the command. The caller frees `at`. */
+static struct message_list list_messages(const struct execute_target *target,
+                                         const struct command *command,
+                                         const struct message_filter *filter)
 {
-    struct message_list list = { 0 };
+    const struct message_choice *choice = &command->choice;
+    struct message_list list = { .verb = command->verb, .filter = filter };
+    if (choice->is_used && choice->count != 0)
+        list.missing = (uint64_t)choice->skips + choice->count;
+
     target->driver->list_messages(target->state, &list);
     message_list_sort(&list);
     return list;
-}
-
-static bool is_eligible(const struct waiting_message *message, enum verb verb,
-                        const struct message_filter *filter)
-{
-    struct message_label label = { message->rpc_kind, message->type };
-    bool has_right_state = verb == VERB_KEEP ? !message->is_kept : message->is_held;
-    return has_right_state && message_filter_matches(filter, message->from, message->to, label);
 }
 
 /* Return the message with this number on the filter's link, or NULL. */
@@ -202,7 +212,7 @@ err_t execute_on_messages(const struct execute_target *target, const struct comm
                           struct command_effect *effect)
 {
     struct message_filter filter = make_filter(target, command, target->rng);
-    struct message_list list = list_messages(target);
+    struct message_list list = list_messages(target, command, &filter);
 
     err_t err = command->choice.is_used
                     ? execute_on_choice(target, command, &filter, &list, effect)
@@ -268,7 +278,7 @@ size_t execute_translate_number(const struct execute_target *target, const struc
 {
     struct rng rng = *target->rng; /* the command itself must make the same choices */
     struct message_filter link = make_filter(target, command, &rng);
-    struct message_list list = list_messages(target);
+    struct message_list list = list_messages(target, command, &link);
 
     const struct waiting_message *message = find_number(&list, &link, command->sequence);
     size_t count = message != NULL ? translate(command->verb, message, &list, repeating) : 0;

@@ -10,7 +10,7 @@
 
 struct encoded_packet {     /* a packet as bytes */
     struct delayed delayed; /* must be the first member, because network_take() relies on it */
-    struct encoded_packet *prev, *next; /* for utlist, in a machine's inbox or outbox */
+    struct encoded_packet *prev, *next; /* for utlist, in an inbox, an outbox or the held ones */
     uint32_t from, to;
     bool is_copy;         /* a link has added it */
     bool is_old;          /* it is a copy from cluster/sim/old_messages.h */

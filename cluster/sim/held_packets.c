@@ -1,10 +1,11 @@
-/* cluster/sim/held_packets.c - finds packets in the network's queue, and changes their times. */
+/* cluster/sim/held_packets.c - finds packets in the network, and changes their times. */
 #include "cluster/sim/held_packets.h"
 
 #include "cluster/sim/machine.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <utlist.h>
 
 static struct encoded_packet *packet_at(const struct network *network, size_t position)
 {
@@ -28,50 +29,53 @@ static bool is_overtaken(const struct network *network, const struct encoded_pac
     return link->state.keeps_order && packet->number < link->passed_number;
 }
 
+/* Return false if the list needs no younger held message. */
+static bool list_packet(const struct network *network, const struct encoded_packet *packet,
+                        struct message_list *list)
+{
+    const struct frame *frame = frame_of(packet);
+    struct message_label label = frame_label(frame);
+    struct waiting_message message = {
+        .number = packet->number,
+        .sent_ns = frame->sent_ns,
+        .from = packet->from,
+        .to = packet->to,
+        .rpc_kind = label.rpc_kind,
+        .is_held = is_held(packet),
+        .is_kept = packet->is_kept,
+        .keeps_order = network_link(network, packet->from, packet->to)->state.keeps_order,
+        .is_overtaken = is_held(packet) && is_overtaken(network, packet),
+    };
+    snprintf(message.type, sizeof(message.type), "%.*s", MESSAGE_TYPE_SIZE - 1, label.type);
+    if (frame->kind == MESSAGE_NODE && frame->node.kind == MESSAGE_NODE)
+        memcpy(message.summary, frame->node.summary, MESSAGE_SUMMARY_MAX);
+    return message_list_add(list, &message);
+}
+
 void held_packets_list(const struct world *world, struct message_list *list)
 {
     const struct network *network = &world->network;
-    for (size_t i = 0; i < network->queue.count; i++) {
-        const struct encoded_packet *packet = packet_at(network, i);
-        if (packet->number == 0) continue;
+    for (size_t i = 0; i < network->queue.count; i++)
+        if (packet_at(network, i)->number != 0) list_packet(network, packet_at(network, i), list);
 
-        const struct frame *frame = frame_of(packet);
-        struct message_label label = frame_label(frame);
-        struct waiting_message message = {
-            .number = packet->number,
-            .sent_ns = frame_of(packet)->sent_ns,
-            .from = packet->from,
-            .to = packet->to,
-            .rpc_kind = label.rpc_kind,
-            .is_held = is_held(packet),
-            .is_kept = packet->is_kept,
-            .keeps_order = network_link(network, packet->from, packet->to)->state.keeps_order,
-            .is_overtaken = is_held(packet) && is_overtaken(network, packet),
-        };
-        snprintf(message.type, sizeof(message.type), "%.*s", MESSAGE_TYPE_SIZE - 1, label.type);
-        if (frame->kind == MESSAGE_NODE && frame->node.kind == MESSAGE_NODE)
-            memcpy(message.summary, frame->node.summary, MESSAGE_SUMMARY_MAX);
-        message_list_add(list, &message);
-    }
+    const struct encoded_packet *held = network->held;
+    while (held != NULL && list_packet(network, held, list)) held = held->next;
 }
 
 /* ---- one packet ---- */
 
-/* Take a packet out of the queue. The caller owns it. */
+/* Take a packet out of the network. The caller owns it. */
 static void take(struct network *network, struct encoded_packet *packet)
 {
+    if (is_held(packet)) {
+        DL_DELETE(network->held, packet);
+        return;
+    }
+
     size_t position = 0;
-    while (packet_at(network, position) != packet) position++;
-
+    while (position < network->queue.count && packet_at(network, position) != packet) position++;
+    CHECK(position < network->queue.count);
     delay_queue_remove(&network->queue, position);
-    network->held_count -= is_held(packet);
-}
-
-static void put(struct network *network, struct encoded_packet *packet, uint64_t deliver_at_ns)
-{
-    packet->delayed = (struct delayed){ deliver_at_ns, ++network->order };
-    network->held_count += is_held(packet);
-    delay_queue_add(&network->queue, &packet->delayed);
 }
 
 static void lose(struct world *world, struct encoded_packet *packet)
@@ -91,7 +95,7 @@ static uint64_t earlier_arrival_ns(const struct network *network,
     for (size_t i = 0; i < network->queue.count; i++) {
         const struct encoded_packet *other = packet_at(network, i);
         bool is_on_link = other->from == packet->from && other->to == packet->to;
-        if (is_on_link && other->number < packet->number && !is_held(other))
+        if (is_on_link && other->number < packet->number)
             latest_ns = MAX_OF(latest_ns, other->delayed.deliver_at_ns);
     }
     return latest_ns;
@@ -108,23 +112,31 @@ static void deliver(struct world *world, struct encoded_packet *packet)
     packet->is_kept = false;
     packet->released_ns = world->now_ns;
     take(network, packet);
-    put(network, packet, at_ns);
+    network_put(network, packet, at_ns);
 }
 
 static void keep(struct world *world, struct encoded_packet *packet)
 {
     packet->is_kept = true;
     take(&world->network, packet);
-    put(&world->network, packet, TIME_NEVER);
+    network_put(&world->network, packet, TIME_NEVER);
     machine_trace_held(world, packet, false);
 }
 
-static void duplicate(struct world *world, const struct encoded_packet *packet)
+static void duplicate(struct world *world, struct encoded_packet *packet)
 {
+    struct network *network = &world->network;
     struct encoded_packet *copy = packet_copy(packet);
     world->counts[COUNT_DUPLICATED]++;
-    network_link(&world->network, packet->from, packet->to)->duplicates++;
-    put(&world->network, copy, packet->delayed.deliver_at_ns);
+    network_link(network, packet->from, packet->to)->duplicates++;
+
+    /* network_put() would search for this place among all younger packets */
+    if (is_held(packet)) {
+        copy->delayed.order = ++network->order;
+        DL_APPEND_ELEM(network->held, packet, copy);
+    } else {
+        network_put(network, copy, packet->delayed.deliver_at_ns);
+    }
     machine_trace_held(world, copy, true);
 }
 
@@ -141,12 +153,16 @@ static struct encoded_packet *find(const struct network *network, const struct c
                                    uint32_t from, uint32_t to)
 {
     struct encoded_packet *found = NULL;
-    for (size_t i = 0; i < network->queue.count; i++) {
-        struct encoded_packet *packet = packet_at(network, i);
+    for (struct encoded_packet *packet = network->held; packet != NULL; packet = packet->next) {
         if (packet->from != from || packet->to != to || !has_number(packet, command)) continue;
 
-        if (command->verb == VERB_KEEP ? !packet->is_kept : is_held(packet)) return packet;
-        if (found == NULL) found = packet;
+        if (command->verb != VERB_KEEP || !packet->is_kept) return packet;
+        found = packet;
+    }
+
+    for (size_t i = 0; i < network->queue.count; i++) {
+        struct encoded_packet *packet = packet_at(network, i);
+        if (packet->from == from && packet->to == to && has_number(packet, command)) return packet;
     }
     return found;
 }
@@ -185,11 +201,12 @@ static int compare_numbers(const void *left, const void *right)
 /* Return the held packets in the order of their links' numbers. The caller frees the array. */
 static struct encoded_packet **collect_held(const struct network *network, size_t *count)
 {
-    struct encoded_packet **held =
-        xcalloc(network->queue.count + 1, sizeof(struct encoded_packet *));
-    *count = 0;
-    for (size_t i = 0; i < network->queue.count; i++)
-        if (is_held(packet_at(network, i))) held[(*count)++] = packet_at(network, i);
+    struct encoded_packet *packet;
+    DL_COUNT(network->held, packet, *count);
+
+    struct encoded_packet **held = xcalloc(*count + 1, sizeof(struct encoded_packet *));
+    size_t at = 0;
+    for (packet = network->held; packet != NULL; packet = packet->next) held[at++] = packet;
 
     qsort(held, *count, sizeof(struct encoded_packet *), compare_numbers);
     return held;
@@ -222,7 +239,7 @@ bool held_packets_have_settled(const struct world *world, uint64_t since_ns)
 {
     for (size_t i = 0; i < world->network.queue.count; i++) {
         const struct encoded_packet *packet = packet_at(&world->network, i);
-        if (!is_held(packet) && packet->released_ns >= since_ns) return false;
+        if (packet->released_ns >= since_ns) return false;
     }
 
     for (uint32_t id = 1; id <= world->slots; id++)

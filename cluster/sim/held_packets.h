@@ -1,6 +1,6 @@
 /* cluster/sim/held_packets.h - acts on single messages between simulated peers.
- * Owns   what happens to a packet in the network after a command has chosen it. A held packet stays
- *        in the network's queue, with TIME_NEVER as its time.
+ * Owns   what happens to a packet in the network after a command has chosen it. A held packet has
+ *        TIME_NEVER as its time.
  * Leaves catching packets to cluster/sim/network.h, and choosing to fault/execute_messages.c. */
 #ifndef CLUSTER_SIM_HELD_PACKETS_H
 #define CLUSTER_SIM_HELD_PACKETS_H

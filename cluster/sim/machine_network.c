@@ -116,14 +116,11 @@ void machine_trace_held(struct world *world, const struct encoded_packet *encode
 void machine_lose_held(struct machine *machine)
 {
     struct network *network = &machine->world->network;
-    size_t at = 0;
-    while (network->held_count > 0 && at < network->queue.count) {
-        struct encoded_packet *encoded = (struct encoded_packet *)network->queue.heap[at++];
-        if (encoded->to != machine->id || encoded->delayed.deliver_at_ns != TIME_NEVER) continue;
+    for (struct encoded_packet *encoded = network->held, *next; encoded != NULL; encoded = next) {
+        next = encoded->next;
+        if (encoded->to != machine->id) continue;
 
-        delay_queue_remove(&network->queue, at - 1);
-        at = 0; /* that has rearranged the heap */
-        network->held_count--;
+        DL_DELETE(network->held, encoded);
         network->counts[COUNT_DOWN]++;
         network_link(network, encoded->from, encoded->to)->losses++;
         machine_trace_arrival(machine->world, encoded, TRACE_LOST_DEAD);

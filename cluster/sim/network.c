@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <utlist.h>
 
 /* ---- the queue ---- */
 
@@ -80,15 +81,35 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
     return encoded;
 }
 
+static bool is_older(const struct encoded_packet *a, const struct encoded_packet *b)
+{
+    const struct frame *a_frame = (const void *)a->bytes, *b_frame = (const void *)b->bytes;
+    if (a_frame->sent_ns != b_frame->sent_ns) return a_frame->sent_ns < b_frame->sent_ns;
+    if (a->from != b->from) return a->from < b->from;
+    return a->to != b->to ? a->to < b->to : a->number < b->number;
+}
+
+/* The search begins at the end, because most packets are held as they are sent. */
+static void hold(struct network *network, struct encoded_packet *packet)
+{
+    struct encoded_packet *before = network->held != NULL ? network->held->prev : NULL;
+    while (before != NULL && is_older(packet, before))
+        before = before != network->held ? before->prev : NULL;
+    DL_APPEND_ELEM(network->held, before, packet);
+}
+
+void network_put(struct network *network, struct encoded_packet *packet, uint64_t deliver_at_ns)
+{
+    packet->delayed = (struct delayed){ deliver_at_ns, ++network->order };
+    if (deliver_at_ns == TIME_NEVER) hold(network, packet);
+    else delay_queue_add(&network->queue, &packet->delayed);
+}
+
 static void put_in_flight(struct network *network, struct encoded_packet *encoded,
                           uint64_t deliver_at_ns, struct network_link *link)
 {
-    encoded->delayed = (struct delayed){ deliver_at_ns, ++network->order };
-    delay_queue_add(&network->queue, &encoded->delayed);
-    if (deliver_at_ns == TIME_NEVER) {
-        network->held_count++;
-        return;
-    }
+    network_put(network, encoded, deliver_at_ns);
+    if (deliver_at_ns == TIME_NEVER) return;
 
     network->counts[COUNT_OVERTOOK] += deliver_at_ns < link->latest_ns;
     link->latest_ns = MAX_OF(link->latest_ns, deliver_at_ns);
@@ -113,11 +134,8 @@ static bool is_caught(struct network *network, const struct encoded_packet *enco
 
 static bool has_held_packet(const struct network *network, uint32_t from, uint32_t to)
 {
-    for (size_t i = 0; i < network->queue.count; i++) {
-        const struct encoded_packet *packet = (const void *)network->queue.heap[i];
-        bool is_held = packet->delayed.deliver_at_ns == TIME_NEVER;
-        if (is_held && packet->from == from && packet->to == to) return true;
-    }
+    for (const struct encoded_packet *packet = network->held; packet != NULL; packet = packet->next)
+        if (packet->from == from && packet->to == to) return true;
     return false;
 }
 
@@ -175,7 +193,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
     bool is_between_peers = is_peer(network, encoded->from) && is_peer(network, encoded->to);
     if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
     else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };
-    if (network->held_count > 0 && frame_is_resent(frame) &&
+    if (network->held != NULL && frame_is_resent(frame) &&
         has_held_packet(network, encoded->from, encoded->to))
         rule.loss_ppm = PPM;
 
@@ -238,6 +256,7 @@ void network_close(struct network *network)
 {
     for (size_t i = 0; i < network->queue.count; i++) free(network->queue.heap[i]);
     free(network->queue.heap);
+    while (network->held != NULL) free(packet_take_first(&network->held));
     for (size_t i = 0; i < (size_t)network->endpoints * network->endpoints; i++)
         old_messages_free(network->links[i].old);
     free(network->links);

@@ -51,7 +51,7 @@ struct network {
     uint64_t order;   /* last sequence number assigned to a packet or a delivery */
     uint64_t *counts; /* the world's counters, indexed by enum run_count */
     struct hold_rules holds;
-    size_t held_count; /* the packets in `queue` that wait for a command */
+    struct encoded_packet *held; /* these wait for a command; ordered as by message_list_sort() */
     struct fate *fates;
     uint64_t fate_count, fate_capacity;
     struct denied_copies denied;
@@ -59,8 +59,8 @@ struct network {
 
 static inline enum holding network_holding(const struct network *network)
 {
-    if (!hold_rules_exist(&network->holds) && network->held_count == 0) return HOLDING_NONE;
-    return hold_rules_holding(&network->holds, network->held_count > 0);
+    if (!hold_rules_exist(&network->holds) && network->held == NULL) return HOLDING_NONE;
+    return hold_rules_holding(&network->holds, network->held != NULL);
 }
 
 void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed);
@@ -85,6 +85,8 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
 void network_add_fate(struct network *network, struct fate fate);
 /* Return true if a message with this number has a fate, and has not been sent. */
 bool network_has_fate(const struct network *network, uint64_t sequence);
+/* Put a packet on its way, or hold it if the time is TIME_NEVER. The network takes ownership. */
+void network_put(struct network *network, struct encoded_packet *packet, uint64_t deliver_at_ns);
 /* Remove the next packet from the network. The caller frees it. */
 struct encoded_packet *network_take(struct network *network);
 
