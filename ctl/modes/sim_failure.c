@@ -34,7 +34,7 @@ struct explanation {
     struct run_result recorded;
     struct artifacts files;
     struct recorded_harm harm;
-    bool needs_duplicate;
+    bool needs_duplicate, needs_other_plan;
     uint32_t enough_nodes; /* see needs_more_nodes() */
 };
 
@@ -121,6 +121,10 @@ static void find_needs(struct explanation *explanation)
     struct runner_config config = config_of(suite);
     config.stopped = interrupt_has_arrived;
 
+    if (!is_random(explanation) && !suite->options->no_shrink)
+        explanation->needs_other_plan = needs_other_plan(&config, &explanation->plan, failed);
+    if (explanation->needs_other_plan) return;
+
     /* a node that hangs would make each trial slow */
     bool can_declare = program_has(failed->coverage.program, DECLARES_TRAITS);
     if (!can_declare || suite->options->skips_blame || run_result_is_hang(failed)) return;
@@ -135,6 +139,9 @@ static void find_needs(struct explanation *explanation)
 static void print_needs(const struct explanation *explanation, struct tap *tap)
 {
     uint32_t peers = explanation->plan.peers, enough = explanation->enough_nodes;
+    bool is_own_raft = explanation->suite->nodes == NULL && explanation->options.bug == NULL;
+    if (explanation->needs_other_plan && !is_own_raft)
+        tap_comment(tap, "Ringside's own Raft fails this line in the same way, so check the plan");
     if (explanation->needs_duplicate)
         tap_comment(tap, "this run needs a message to arrive twice; if your node's transport never "
                          "does that, add --declare ordered_links");
@@ -382,6 +389,7 @@ static err_t record_and_print(struct explanation *explanation, struct tap *tap)
 
     bool will_shrink = repeats && can_shrink(explanation);
     print_verdict(explanation, will_shrink, tap);
+    if (explanation->needs_other_plan) return ERR_OK;
 
     if (will_shrink) shrink(explanation, tap);
     else if (repeats) print_blame(suite, &explanation->plan, recorded, tap);

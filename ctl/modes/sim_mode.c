@@ -108,16 +108,6 @@ static err_t try_once(const struct suite *suite, const struct job *job, struct t
     return examine_run(suite, job, test->plan, &outcome->result);
 }
 
-static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
-                      struct job_outcome *outcome)
-{
-    err_t err = try_once(suite, job, steps, outcome);
-    if (!virtual_nodes_must_repeat(suite->nodes)) return err;
-
-    if (suite->options->shared.log != NULL) event_log_rewind(suite->options->shared.log);
-    return try_once(suite, job, steps, outcome);
-}
-
 static err_t simulate_seed(const struct suite *suite, const struct runner_config *config,
                            const struct plan *plan, bool is_first, struct tap *steps,
                            struct run_result *result)
@@ -129,6 +119,14 @@ static err_t simulate_seed(const struct suite *suite, const struct runner_config
         if (!virtual_nodes_must_repeat(suite->nodes)) return ERR_OK;
     }
     return sim_confirm(config, plan, runs_twice || is_first, steps, result);
+}
+
+/* Return true for the first job that the command runs. */
+static bool is_first_job(const struct job *job)
+{
+    for (const struct test *earlier = job->test - job->index; earlier < job->test; earlier++)
+        if (earlier->job_count > 0 && earlier->lack == NULL) return false;
+    return job->seed == job->test->first_seed;
 }
 
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -150,14 +148,33 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
         config.times = job->times;
     }
 
-    bool is_first = job->seed == suite->options->from;
-    err_t err = simulate_seed(suite, &config, &plan, is_first, steps, &outcome->result);
+    err_t err = simulate_seed(suite, &config, &plan, is_first_job(job), steps, &outcome->result);
     races_judge(virtual_nodes_races(suite->nodes), outcome);
 
     if (interrupt_has_arrived()) err = interrupt_check();
     else if (err == ERR_OK) err = examine_run(suite, job, &plan, &outcome->result);
     plan_run_free(&random);
     return err;
+}
+
+/* Without named files, the run that checks whether the nodes repeat is all that a plan needs. */
+static err_t try_plan(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    bool names_files = output_option(&suite->options->shared) != NULL;
+    if (virtual_nodes_are_preloaded(suite->nodes) && !names_files)
+        return run_seed(suite, job, steps, outcome);
+    return try_once(suite, job, steps, outcome);
+}
+
+static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    err_t err = try_plan(suite, job, steps, outcome);
+    if (!virtual_nodes_must_repeat(suite->nodes)) return err;
+
+    if (suite->options->shared.log != NULL) event_log_rewind(suite->options->shared.log);
+    return try_plan(suite, job, steps, outcome);
 }
 
 /* ---- the mode ---- */

@@ -117,7 +117,8 @@ err_t sim_confirm(const struct runner_config *config, const struct plan *plan, b
 
     struct run_result second;
     struct first_run first = { log, outcome->hash };
-    bool differs = run_again(&unmeasured, plan, steps, first, &second, difference);
+    struct tap *silent = steps != NULL ? &(struct tap){ 0 } : NULL;
+    bool differs = run_again(&unmeasured, plan, silent, first, &second, difference);
     err = virtual_nodes_check_control(config->nodes);
     if (err != ERR_OK || !differs) return err;
 

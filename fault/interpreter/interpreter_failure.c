@@ -6,6 +6,7 @@
 #include "base/words/violation_text.h"
 
 #include <string.h>
+#include <xxhash.h>
 
 static void set_failed_step(struct interpreter *run, const struct step *step)
 {
@@ -162,8 +163,14 @@ static void fail_step(struct interpreter *run, const struct step *step, const ch
                    step != NULL ? failure_id_of_step(step) : failure_id_of_outage());
 }
 
+static void note_seen(struct interpreter *run, const char *seen)
+{
+    if (run->result.end < PLAN_UNMET) run->result.seen_hash = XXH3_64bits(seen, strlen(seen));
+}
+
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
 {
+    note_seen(run, reason);
     fail_step(run, step, reason, NULL);
 }
 
@@ -248,6 +255,8 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
         interpreter_fail_step(run, step, symptom);
         return;
     }
+
+    if (step != NULL && step->kind != STEP_COMMAND) note_seen(run, symptom);
 
     char livelock[MESSAGE_SIZE];
     if (run->livelock_turns > 0) {

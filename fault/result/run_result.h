@@ -84,8 +84,9 @@ struct run_result {
     enum step_kind step_kind;
     char statement[256];
     char state[STATE_TEXT_SIZE]; /* see interpreter_state.c; "" unless the plan is from a file */
-    bool lacks_majority;         /* it needed one, but faults had left none */
-    bool blames_handicap;        /* as in struct diagnosis */
+    uint64_t seen_hash;   /* of what it has found instead, or 0 if it has only had no answer */
+    bool lacks_majority;  /* it needed one, but faults had left none */
+    bool blames_handicap; /* as in struct diagnosis */
 
     bool has_outlasted_plan; /* the run has gone on after its last line, to await a recovery */
     bool has_closing_check;  /* the plan itself has passed, and that check has begun */

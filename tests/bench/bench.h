@@ -66,7 +66,7 @@ struct bench {
 #define BENCH_IDLE_NODE                                                                            \
     "exec perl -e 'syswrite STDOUT, q(" BENCH_IDLE(").++$n.q(") ") while sysread STDIN, $_, 4096'"
 
-enum { BENCHES_MAX = 64 };
+enum { BENCHES_MAX = 80 };
 extern const struct bench benches[]; /* bench_table.c */
 extern const size_t bench_count;
 

@@ -12,6 +12,13 @@
     "drop 2%% on all\nrepeat 3\nwait 1s\nisolate leader\nwait 1s\nheal\nend\n"
 #define RESTARTS_PLAN(rounds_) \
     "cluster 3\nrepeat " rounds_ "\nwait leader\nkill leader\nrestart all\nend\n"
+#define FOLLOWERS_PLAN(rounds_) \
+    "cluster 3\nrepeat " rounds_ "\nput x 1\nkill follower\nrestart all\nend\n"
+#define SOAK_PLAN(seconds_) \
+    "cluster 3\nload 80/s\nevery 3s kill random\nevery 2s restart all\nwait " seconds_ "s\n"
+#define DELIVERIES_PLAN(count_) \
+    "cluster 3\nput x 1\nname follower as f\nhold on leader > f\nrepeat " count_ "\nheartbeat leader\nwait 1ms\nend\n" \
+    "repeat " count_ "\ndeliver 1\nend\nhold off\nput x 2\n"
 #define MANY_PLANS(count_) \
     .run = bench_command, .command = "\"$R\" sim .", \
     .setup = "for n in $(seq " count_ "); do printf 'cluster 3\nput x 1\n' >$n.plan; done"
@@ -126,10 +133,32 @@ const struct bench benches[] = {
     { "restarts-1k", "`sim` of 1,000 rounds of kill and restart", SIM_OF(RESTARTS_PLAN("1000")) },
     { "restarts-10k", "the same with 10,000 rounds",
       SIM_OF(RESTARTS_PLAN("10000")), .reference = "restarts-1k" },
+    { "followers-1k", "`sim` of 1,000 rounds of a write, a follower's kill and its restart",
+      SIM_OF(FOLLOWERS_PLAN("1000")) },
+    { "followers-10k", "the same with 10,000 rounds",
+      SIM_OF(FOLLOWERS_PLAN("10000")), .reference = "followers-1k" },
+    { "soak-300", "`sim` of 300 seconds under load, with a kill every 3 s", SIM_OF(SOAK_PLAN("300")) },
+    { "soak-3k", "the same with 3,000 seconds", SIM_OF(SOAK_PLAN("3000")), .reference = "soak-300" },
+    { "deliver-1k", "`sim` of 1,000 held messages, which are delivered one by one",
+      SIM_OF(DELIVERIES_PLAN("1000")) },
+    { "deliver-10k", "the same with 10,000 messages",
+      SIM_OF(DELIVERIES_PLAN("10000")), .reference = "deliver-1k" },
     { "plans-200", "`sim` of 200 plans of two lines", MANY_PLANS("200") },
     { "plans-2k", "the same with 2,000 plans", MANY_PLANS("2000"), .reference = "plans-200" },
     { "run-serial", "`run -j 1` of 22 plans from `plans/thesis`", RUN_PLANS("-j 1") },
     { "run-plans", "the same without `-j`", RUN_PLANS(""), .reference = "run-serial" },
+    { "typo", "the verdict on a plan of 25 lines with a mistyped value, for `examples/raft.py`",
+      bench_command,
+      .setup = "{ echo cluster 5; for n in 1 2 3 4 5 6 7; do "
+               "printf 'kill leader\nput k %s\nrestart all\n' $n; done; "
+               "printf 'put x 1\nexpect value x 11\n'; } | sed '1a wait leader' >a.plan",
+      .command = "\"$R\" sim --node \"python3 '$SRC/examples/raft.py'\" a.plan; test $? = 2" },
+    { "shrink-race", "finding and shrinking a lab's race, in which a command overtakes a snapshot",
+      bench_command, .is_slow = true,
+      .setup = "cp -r \"$SRC\"/tests/course lab && "
+               "sed -i -f lab/races/snapshot-overtaken.sed lab/raft/raft.go",
+      .command = "\"$R\" sim --course lab --seeds 2001..2100 --no-blame 2>/dev/null; "
+                 "test -f ringside-smallest-*.plan" },
     { "shrink", "finding the first failure of hashicorp/raft, and shrinking it to at most 20 lines",
       bench_command, .is_slow = true,
       .command = "\"$R\" sim --go \"$SRC\"/examples/hashicorp-raft --seeds 1..100 2>/dev/null; "

@@ -93,16 +93,23 @@ static void verdicts_on_nodes_match_the_transcript(void **state)
     run_transcript("plan_nodes");
 }
 
+static void slips_match_the_transcript(void **state)
+{
+    UNUSED(state);
+    run_transcript("waits");
+}
+
 int main(void)
 {
     GROUP_ROWS_WITH(rows, name, each_seed_hits, sandbox_setup, sandbox_teardown);
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(instant_pause_fails_in_real_time));
     GROUP_TEST(verdicts_match_the_transcript);
+    GROUP_TEST(slips_match_the_transcript);
     GROUP_TEST(also_and_single_messages_match_the_transcript);
     GROUP_TEST(states_and_known_failures_match_the_transcript);
     GROUP_TEST(verdicts_on_nodes_match_the_transcript);
 
-    TESTS_IN(MEDIUM_RUN, "verdicts_*", "*_in_real_time");
+    TESTS_IN(MEDIUM_RUN, "verdicts_*", "slips_*", "*_in_real_time");
     TESTS_IN(SHORT_RUN, "*");
     return group_run("lines");
 }

@@ -1,11 +1,35 @@
 /* cluster/sim/investigate/needs.c - repeats a failed plan with one thing changed (NE1, NE2). */
 #include "cluster/sim/investigate/needs.h"
 
+#include "cluster/sim/investigate/plan_edit.h"
+
+#include <string.h>
+
 static bool passes(const struct runner_config *config, const struct plan *plan)
 {
     struct run_result result;
     runner_run(config, plan, NULL, &result);
     return result.end == PLAN_DONE;
+}
+
+bool needs_other_plan(const struct runner_config *config, const struct plan *plan,
+                      const struct run_result *failed)
+{
+    bool has_missed_line = failed->end == PLAN_UNMET && failed->line != 0;
+    if (!has_missed_line || failed->seen_hash == 0 || failed->has_closing_check) return false;
+    if (config->nodes == NULL && config->bug == NULL) return true;
+
+    struct plan translated = { 0 };
+    if (config->nodes != NULL &&
+        plan_edit_for_own_raft(plan, virtual_nodes_traits(config->nodes), &translated) != ERR_OK)
+        return false;
+
+    struct run_result own;
+    runner_run(&(struct runner_config){ .stopped = config->stopped },
+               config->nodes != NULL ? &translated : plan, NULL, &own);
+    plan_free(&translated);
+    return own.end == PLAN_UNMET && own.seen_hash == failed->seen_hash &&
+           strcmp(own.statement, failed->statement) == 0;
 }
 
 static bool copies_forwards(const struct plan *plan)

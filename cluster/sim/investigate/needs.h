@@ -1,5 +1,6 @@
 /* cluster/sim/investigate/needs.h - finds out whether a node's failure needs something that its
- * author may never have meant to support: duplicated messages, or an unusual size of the cluster.
+ * author may never have meant to support: duplicated messages, an unusual size of the cluster, or an
+ * expectation that is wrong.
  *
  * Many failures vanish after any change to their plan, and the advice to declare something would
  * then hide a real bug. So one run that passes is no evidence.
@@ -13,6 +14,10 @@
 
 #include "cluster/sim/runner.h"
 
+/* Return true if Ringside's own Raft, without a bug, misses the same expectation of the plan, and
+ * finds the same value. Then the mistake is probably in the plan. */
+bool needs_other_plan(const struct runner_config *config, const struct plan *plan,
+                      const struct run_result *failed);
 /* Return true if the plan passes without those copies (NE1). `failed` has its last steps. */
 bool needs_duplicate(const struct runner_config *config, const struct plan *plan,
                      const struct run_result *failed);

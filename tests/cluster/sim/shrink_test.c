@@ -398,7 +398,7 @@ static const char *long_search(void)
 {
     char text[1024] = "cluster 3\nload put 200/s\n";
     for (int i = 0; i < 60; i++) strcat(text, "wait 200ms\n");
-    return sandbox_file("long.plan", strcat(text, "expect no leader\n"));
+    return sandbox_file("long.plan", strcat(text, "pause all\nput x 1\n"));
 }
 
 /* Check that `program` exits, and that it has recorded the original failure. */
@@ -406,7 +406,7 @@ static struct output check_end(struct program *program)
 {
     struct output output = program_finish(program);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(value_after(output.out, "long.plan: line "), ": expect no leader: ");
+    assert_contains(value_after(output.out, "long.plan: "), "line 64: put x 1");
     assert_int_equal(access(value_after(output.out, "to see why: ringside play "), R_OK), 0);
     return output;
 }

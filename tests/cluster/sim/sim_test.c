@@ -390,7 +390,7 @@ static void failing_plan_is_shrunk(void **state)
     const char *path = sandbox_file("long.plan", "cluster 5\nload put 20/s\ndrop 5% on all\n"
                                                  "wait leader\nkill follower\nwait 300ms\n"
                                                  "restart all\nheal\n"
-                                                 "expect commit 100000 within 1s\n");
+                                                 "pause all\nput x 1\n");
     struct output output = RUN("sim", path);
     assert_int_equal(output.code, EXIT_UNMET);
     char *smallest = smallest_plan_path(output.out);

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #define PASSES "cluster 3 seed 1 preset fast\nwait leader\nput a 1\n"
-#define FAILS PASSES "pause follower\nwait 1s\nexpect value a 2\n"
+#define FAILS PASSES "pause all\nwait 1s\nput a 2\n"
 
 static const struct row {
     const char *name, *options[2];
@@ -38,7 +38,7 @@ static void files_describe_the_written_plan(void **state)
                                "--history", sandbox_path("a.jsonl"), "--record",
                                sandbox_path("a.rec"), row->options[0], row->options[1]);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(value_after(output.out, "FAIL "), ": line 6: expect value a 2");
+    assert_contains(value_after(output.out, "FAIL "), "line 6: put a 2");
 
     const char *lanes = RUN("play", sandbox_path("a.rec"), "--lanes", "-").out;
     assert_contains(lanes, "pause");

@@ -52,7 +52,8 @@ static void verbose_terminal_has_steps_and_counters(void **state)
 static void cause_precedes_the_end_of_shrinking(void **state)
 {
     UNUSED(state);
-    const char *text = SHOWN(EXIT_UNMET, "sim", "--for", "1ns", sandbox_file("a.plan", FAILS));
+    const char *plan = sandbox_file("a.plan", PASSES "delay 1ms\nkill all\nput b 1\n");
+    const char *text = SHOWN(EXIT_UNMET, "sim", "--for", "1ns", plan);
     assert_ptr_equal(strstr(text, "\033[1;31mFAIL"), text);
     assert_contains(text, "\n     shrinking stopped at its time limit");
 }

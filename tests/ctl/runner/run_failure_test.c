@@ -444,7 +444,7 @@ static void long_shrunk_plan_is_saved_but_not_printed(void **state)
     char text[2048] = "cluster 1 seed 1\npause 1\nresume 1\nwait leader\n";
     struct out plan = { text, sizeof(text), strlen(text) };
     for (int i = 0; i < 42; i++) out_add(&plan, "put a %d\n", i);
-    out_add(&plan, "expect value a c\n");
+    out_add(&plan, "kill 1\nput a c\n");
     assert_contains(RUN("sim", sandbox_file("a.plan", text)).out,
                     " lines; see the file)\n     to run it: ");
 }

@@ -123,6 +123,8 @@ static void unrelated_lines_do_not_change_a_crash(void **state)
 
 /* The seed decides which peer dies, and so which of the expectations fails. */
 #define TWO_FAILURES "cluster 3\nwait leader\nkill random\nexpect dead 1\nexpect commit 99\n"
+/* A missed expectation is not shrunk, so these two are operations without an answer. */
+#define TWO_STALLS "cluster 3\nwait leader\npause random\nkill 2\nput x 1\npause all\nget x\n"
 #define RANGE "sim", "--seeds", "1..20", "--all", sandbox_file("plan", TWO_FAILURES)
 
 static json_t *load_member(const char *file, const char *key)
@@ -136,7 +138,8 @@ static json_t *load_member(const char *file, const char *key)
 static void each_failure_is_listed_and_shrunk_once(void **state)
 {
     UNUSED(state);
-    struct output output = RUN(RANGE, "--json", sandbox_path("json"));
+    struct output output = RUN("sim", "--seeds", "1..20", "--all", sandbox_file("plan", TWO_STALLS),
+                               "--json", sandbox_path("json"));
     assert_int_equal(count_matches(output.out, "FAIL "), 2);
     assert_int_equal(count_matches(output.out, " the smallest plan"), 2);
 
