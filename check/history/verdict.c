@@ -175,7 +175,9 @@ static struct operation_bar bar_of(const struct operation *operation)
     return bar;
 }
 
-enum { BAR_COLUMNS = 24, ROW_BYTES = 4 * LONG_TEXT_MAX };
+/* A terminal has ROW_COLUMNS for a request, its bar and its answer. */
+enum { ROW_COLUMNS = 66, BAR_COLUMNS = 24, ROW_BYTES = 4 * LONG_TEXT_MAX };
+enum { WORD_BYTES_MIN = 14 };
 struct bar_row {
     struct operation_bar bar;
     char request[ROW_BYTES], answer[ROW_BYTES];
@@ -192,13 +194,14 @@ static void add_word(struct out *out, const char *text, size_t limit)
     out_add(out, needs_quotes ? " \"%s\"" : " %s", shown);
 }
 
-/* Give each key and value at most `limit` bytes. */
+/* Give each value at most `limit` bytes. All rows have one key, so a long one is omitted. */
 static struct bar_row row_of(const struct operation *operation, size_t limit, bool is_wrong)
 {
     struct bar_row row = { .bar = bar_of(operation) };
     struct out request = { row.request, ROW_BYTES, 0 }, answer = { row.answer, ROW_BYTES, 0 };
     out_add(&request, "%s", operation_name(operation->op));
-    add_word(&request, operation->key, limit);
+    bool is_key_short = strlen(operation->key) <= WORD_BYTES_MIN;
+    add_word(&request, is_key_short || limit == LONG_TEXT_MAX ? operation->key : "...", limit);
     if (operation->op == OPERATION_CAS) add_word(&request, operation->expect, limit);
     if (has_value(operation)) add_word(&request, operation->value, limit);
     if (operation->peer != 0) out_add(&request, " on %u", operation->peer);
@@ -214,14 +217,18 @@ static struct bar_row row_of(const struct operation *operation, size_t limit, bo
     return row;
 }
 
-/* Fill the rows with the longest words that a terminal has room for. Return the requests' width. */
-static int fit_rows(struct bar_row *rows, size_t count, const struct history *history,
-                    const struct linearizable_result *result)
-{
-    enum { TEXT_COLUMNS = 72 - BAR_COLUMNS - 6, WORD_BYTES_MIN = 14 };
-    const size_t *indexes = result->counterexample + result->counterexample_count - count;
+struct row_widths {
+    int request, bar;
+};
 
-    for (size_t limit = TEXT_COLUMNS;; limit--) {
+/* Fill the rows with the longest words that leave room for the bars. */
+static struct row_widths fit_rows(struct bar_row *rows, size_t count, const struct history *history,
+                                  const struct linearizable_result *result)
+{
+    const size_t *indexes = result->counterexample + result->counterexample_count - count;
+    int narrowest = MIN_OF(4 * (int)count, BAR_COLUMNS);
+
+    for (size_t limit = LONG_TEXT_MAX;; limit--) {
         int request_width = 0, answer_width = 0;
         for (size_t i = 0; i < count; i++) {
             const struct operation *operation = &history->operations[indexes[i]];
@@ -229,8 +236,10 @@ static int fit_rows(struct bar_row *rows, size_t count, const struct history *hi
             request_width = MAX_OF(request_width, text_width(rows[i].request));
             answer_width = MAX_OF(answer_width, text_width(rows[i].answer));
         }
-        if (request_width + answer_width <= TEXT_COLUMNS || limit == WORD_BYTES_MIN)
-            return request_width;
+
+        int room = MIN_OF(ROW_COLUMNS - request_width - answer_width, BAR_COLUMNS);
+        if (room >= narrowest || limit == WORD_BYTES_MIN)
+            return (struct row_widths){ request_width, MAX_OF(room, narrowest) };
     }
 }
 
@@ -244,16 +253,16 @@ static void draw_bars(struct out *out, const struct history *history,
 
     struct bar_row rows[BARS_MAX];
     struct bar_axis axis = { 0 };
-    int width = fit_rows(rows, count, history, result);
+    struct row_widths widths = fit_rows(rows, count, history, result);
     for (size_t i = 0; i < count; i++) bar_axis_add(&axis, &rows[i].bar);
 
     out_add(out, "from call to answer, not to scale:\n");
     if (omitted > 0) out_add(out, "  (%zu earlier operation%s)\n", omitted, omitted > 1 ? "s" : "");
     for (const struct bar_row *row = rows; row < rows + count; row++) {
         char cells[BAR_COLUMNS + 1];
-        operation_bar_draw(&row->bar, &axis, BAR_COLUMNS, cells);
-        out_add(out, "  %s%*s  %s  %s\n", row->request, width - text_width(row->request), "", cells,
-                row->answer);
+        operation_bar_draw(&row->bar, &axis, widths.bar, cells);
+        out_add(out, "  %s%*s  %s  %s\n", row->request, widths.request - text_width(row->request),
+                "", cells, row->answer);
     }
 }
 
