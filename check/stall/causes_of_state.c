@@ -642,7 +642,7 @@ void cause_no_timers(struct diagnosis *diagnosis)
         diagnosis_add(diagnosis, (struct finding){ FINDING_NO_TIMERS, .peers = peers });
 }
 
-/* Return true if the leader was still sending late in the wait, as `every ... heartbeat` makes it. */
+/* Return true if the leader was still sending late in the wait, as with `every ... heartbeat`. */
 static bool keeps_sending(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;

@@ -18,7 +18,7 @@
 /* Peer 1 leads in some seeds, and follows in the others. */
 #define SOMETIMES_IDLE WORKS "heartbeat 1\nput x 2\n"
 #define OUTAGE "no operation has succeeded for 3"
-#define ALLOW "add `faults optional` to the `cluster` line"
+#define ALLOW "begin the line with `optional`"
 
 static const struct row {
     const char *name, *plan, *options[2];
