@@ -416,14 +416,15 @@ function drawRing({peers, messages, named, groups, client, asTarget, drawTargets
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
-function logSizes({peers, repair, onlyLogs, isTall, isLesson, fit}, count, isNarrow) {
+function logSizes({peers, repair, onlyLogs, isTall, isFlat, isLesson, fit}, count, isNarrow) {
   if (fit) return fit.logs;
   if (peers.length > RING_PEERS_MAX && !isNarrow) return {name: 250, column: 660 / count, row: 31};
-  if (repair) return isNarrow ? {name: 46, column: 30, row: 38} : {name: 78, column: 52, row: 42};
+  if (repair && !isNarrow) return {name: 78, column: 52, row: 42};
+  if (repair) return {name: 46, column: peers.some(peer => peer.ballot) ? 27 : 30, row: 38};
   if (onlyLogs)
     return isNarrow ? {name: 236, column: 62, row: 62} : {name: 250, column: 104, row: 62};
   if (isNarrow) {
-    const row = !peers[0].commands ? 31 : isLesson ? 36 : 42;
+    const row = !peers[0].commands ? 31 : isLesson || isFlat ? 36 : 42;
     return {name: 46, column: Math.max(46, 370 / count), row};
   }
   if (isTall && count <= 6)
