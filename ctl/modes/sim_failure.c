@@ -234,12 +234,24 @@ static void print_debug_command(const struct explanation *explanation, struct ta
     }
 }
 
+/* Only the first failure of a test has its remarks, but each has the warnings of its own run. */
+static void print_quoted_warnings(const struct run_result *result, struct tap *tap)
+{
+    struct caveat_list quoted = {};
+    for (size_t i = 0; i < result->caveats.count; i++) {
+        const struct caveat *caveat = &result->caveats.items[i];
+        if (caveat->is_quoted) caveat_list_add(&quoted, caveat);
+    }
+    result_print_caveats(&quoted, NULL, 0, tap);
+}
+
 static void print_verdict(const struct explanation *explanation, bool will_shrink, struct tap *tap)
 {
     const struct recorded_harm *harm = &explanation->harm;
     print_cause(explanation, tap);
     print_needs(explanation, tap);
     printer_remarks(explanation->failure->point, tap);
+    if (explanation->failure->point == NULL) print_quoted_warnings(&explanation->recorded, tap);
 
     print_harm(explanation->options.bug, harm, tap_detail(tap));
     if (is_random(explanation) && !will_shrink) {

@@ -72,10 +72,10 @@ uint32_t needs_more_nodes(const struct runner_config *config, const struct plan 
 {
     enum { OTHER_SEEDS = 4, OTHER_FAILURES = 2 };
     CHECK(failed->end != PLAN_DONE);
-    if (plan->peers == 3 || plan->peers > 4) return 0;
+    if (plan->peers > 2) return 0;
 
     struct plan same = *plan, larger = *plan;
-    larger.peers = plan->peers == 4 ? 5 : 3;
+    larger.peers = 3;
     if (!passes(config, &larger)) return 0;
 
     uint32_t failures = 0;
