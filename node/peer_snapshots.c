@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries, or after a start with
- * more than REPLAYED_ENTRIES_MAX. Each snapshot copies the whole state, so the new entries must also
- * amount to 1 / STATE_TO_LOG_RATIO of the last snapshot's size. */
+/* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries, or after a start
+ * with more than REPLAYED_ENTRIES_MAX. Each snapshot copies the whole state, so the new entries
+ * must also amount to 1 / STATE_TO_LOG_RATIO of the last snapshot's size. */
 static const uint64_t SNAPSHOT_THRESHOLD_BYTES = 64u << 20;
 enum { STATE_TO_LOG_RATIO = 2, REPLAYED_ENTRIES_MAX = 1000 };
 

@@ -17,7 +17,8 @@
 #define SOAK_PLAN(seconds_) \
     "cluster 3\nload 80/s\nevery 3s kill random\nevery 2s restart all\nwait " seconds_ "s\n"
 #define DELIVERIES_PLAN(count_) \
-    "cluster 3\nput x 1\nname follower as f\nhold on leader > f\nrepeat " count_ "\nheartbeat leader\nwait 1ms\nend\n" \
+    "cluster 3\nput x 1\nname follower as f\nhold on leader > f\n" \
+    "repeat " count_ "\nheartbeat leader\nwait 1ms\nend\n" \
     "repeat " count_ "\ndeliver 1\nend\nhold off\nput x 2\n"
 #define MANY_PLANS(count_) \
     .run = bench_command, .command = "\"$R\" sim .", \
@@ -137,8 +138,10 @@ const struct bench benches[] = {
       SIM_OF(FOLLOWERS_PLAN("1000")) },
     { "followers-10k", "the same with 10,000 rounds",
       SIM_OF(FOLLOWERS_PLAN("10000")), .reference = "followers-1k" },
-    { "soak-300", "`sim` of 300 seconds under load, with a kill every 3 s", SIM_OF(SOAK_PLAN("300")) },
-    { "soak-3k", "the same with 3,000 seconds", SIM_OF(SOAK_PLAN("3000")), .reference = "soak-300" },
+    { "soak-300", "`sim` of 300 seconds under load, with a kill every 3 s",
+      SIM_OF(SOAK_PLAN("300")) },
+    { "soak-3k", "the same with 3,000 seconds",
+      SIM_OF(SOAK_PLAN("3000")), .reference = "soak-300" },
     { "deliver-1k", "`sim` of 1,000 held messages, which are delivered one by one",
       SIM_OF(DELIVERIES_PLAN("1000")) },
     { "deliver-10k", "the same with 10,000 messages",

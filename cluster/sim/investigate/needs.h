@@ -1,6 +1,6 @@
 /* cluster/sim/investigate/needs.h - finds out whether a node's failure needs something that its
- * author may never have meant to support: duplicated messages, an unusual size of the cluster, or an
- * expectation that is wrong.
+ * author may never have meant to support: duplicated messages, an unusual size of the cluster,
+ * or an expectation that is wrong.
  *
  * Many failures vanish after any change to their plan, and the advice to declare something would
  * then hide a real bug. So one run that passes is no evidence.

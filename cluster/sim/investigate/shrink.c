@@ -24,7 +24,7 @@ enum { PARTS_MAX = 8, PART_SEEDS = 3 };
 /* After so many turns of a user's nodes, a short plan is tried neither with other seeds nor without
  * pairs of lines. */
 enum { THOROUGH_TURNS = 150000, SHORT_LINES = 15 };
-/* A longer plan must lose a tenth of its lines within so many turns, or else within so many runs. */
+/* A longer plan must lose a tenth of its lines within so many turns, or else so many runs. */
 enum { PROGRESS_TURNS = 150000, PROGRESS_RUNS = 100 };
 /* A node that is stuck within one turn takes seconds to recognize, which no budget of turns counts.
  * So stop after so many such runs. */
