@@ -5,7 +5,7 @@
 
 NODE is a node whose arguments switch on bugs, and each line of the file MUTANTS has the arguments of one mutant.
 For each mutant, this shrinks the first failure in SEEDS (default: 1..100), and prints the nodes' turns, the CPU time
-and the lines of the smallest plan. Turns and lines are the same on every machine. docs/benchmarks.md has results.
+and the lines of the smallest plan. Turns and lines are the same on every machine.
 """
 import dataclasses
 import json

@@ -64,7 +64,7 @@ static const struct row {
       NULL },
     { "a device for two outputs", "$R sim my.plan --log /dev/null --history /dev/null", NULL },
     { "a plan beside a recording",
-      "mkdir ../o; S=\"$R sim --seeds 1..1 --record ../o/r.rec $PWD/fails.plan\"; $S; "
+      "mkdir ../o; S=\"$R sim --seeds 1..1 --record ../o/r.rec $PWD/stalls.plan\"; $S; "
       "P=$(ls ../o/*.plan | head -1); echo mine >$P; $S; grep -qx mine $P && ls ../o/*-2.plan",
       NULL },
 };
@@ -84,6 +84,7 @@ static void files_are_unchanged(void **state)
              "mkdir -p $D/d/peer-1 && cd $D && export TMPDIR=$D.tmp && mkdir $TMPDIR;"
              "printf 'cluster 3\\nwait leader\\n' | tee my.plan >plan.txt;"
              "printf 'cluster 3\\nkill 1\\nexpect dead 2\\n' >fails.plan;"
+             "printf 'cluster 3\\nkill 1 2\\nput x 1\\n' >stalls.plan;"
              "printf 'cluster 3\\nwait leader\\nload put 50/s\\nwait 200ms\\n' >load.plan;"
              "echo '{\"name\":\"a\"}' >package.json; echo '<!doctype html><p>' >index.html;"
              "echo text | tee my-trace.log notes wrong.plan raft.go 'a b' >d/peer-1/log; echo "

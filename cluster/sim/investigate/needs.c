@@ -12,6 +12,12 @@ static bool passes(const struct runner_config *config, const struct plan *plan)
     return result.end == PLAN_DONE;
 }
 
+static bool misses_alike(const struct run_result *a, const struct run_result *b)
+{
+    return a->end == b->end && a->seen_hash == b->seen_hash &&
+           strcmp(a->statement, b->statement) == 0;
+}
+
 bool needs_other_plan(const struct runner_config *config, const struct plan *plan,
                       const struct run_result *failed)
 {
@@ -19,17 +25,24 @@ bool needs_other_plan(const struct runner_config *config, const struct plan *pla
     if (!has_missed_line || failed->seen_hash == 0 || failed->has_closing_check) return false;
     if (config->nodes == NULL && config->bug == NULL) return true;
 
-    struct plan translated = { 0 };
-    if (config->nodes != NULL &&
-        plan_edit_for_own_raft(plan, virtual_nodes_traits(config->nodes), &translated) != ERR_OK)
+    const struct runner_config correct = { .stopped = config->stopped };
+    struct run_result own, other;
+    if (config->nodes == NULL) {
+        runner_run(&correct, plan, NULL, &own);
+        return misses_alike(&own, failed);
+    }
+
+    struct plan translated;
+    if (plan_edit_for_own_raft(plan, virtual_nodes_traits(config->nodes), &translated) != ERR_OK)
         return false;
 
-    struct run_result own;
-    runner_run(&(struct runner_config){ .stopped = config->stopped },
-               config->nodes != NULL ? &translated : plan, NULL, &own);
+    runner_run(&correct, &translated, NULL, &own);
+    translated.settings.noop_on_election = !translated.settings.noop_on_election;
+    runner_run(&correct, &translated, NULL, &other);
     plan_free(&translated);
-    return own.end == PLAN_UNMET && own.seen_hash == failed->seen_hash &&
-           strcmp(own.statement, failed->statement) == 0;
+
+    bool can_pass = own.end == PLAN_DONE || other.end == PLAN_DONE;
+    return !can_pass && (misses_alike(&own, failed) || misses_alike(&other, failed));
 }
 
 static bool copies_forwards(const struct plan *plan)

@@ -15,14 +15,14 @@
 #include "cluster/sim/runner.h"
 
 /* Return true if Ringside's own Raft, without a bug, misses the same expectation of the plan, and
- * finds the same value. Then the mistake is probably in the plan. */
+ * finds the same value. Then the mistake is probably in the plan. For a node, Ringside's Raft runs
+ * with and without the leader's empty entry: neither may pass, and either may find that value. */
 bool needs_other_plan(const struct runner_config *config, const struct plan *plan,
                       const struct run_result *failed);
 /* Return true if the plan passes without those copies (NE1). `failed` has its last steps. */
 bool needs_duplicate(const struct runner_config *config, const struct plan *plan,
                      const struct run_result *failed);
-/* If a plan for one, two or four nodes needs that size (NE2), return the next odd one above two.
- * Otherwise return 0. */
+/* If a plan for one or two nodes needs that size (NE2), return 3. Otherwise return 0. */
 uint32_t needs_more_nodes(const struct runner_config *config, const struct plan *plan,
                           const struct run_result *failed);
 
