@@ -1,5 +1,5 @@
 /* fault/expect/false_setting.h - finds a setting that the nodes have confirmed, and that their
- * messages contradict.
+ * messages or logs contradict.
  *
  * An adapter can confirm `pre-vote off` while its library uses pre-votes. The plan then tests
  * another story than it tells, so neither a pass nor a failed line says anything about the library.
@@ -10,9 +10,26 @@
 
 #include "fault/expect/expect_view.h"
 
+/* What the leader's log did during the plan's reads. A zeroed struct has seen none. */
+struct read_watch {
+    struct read_sample {
+        uint32_t leader; /* PEER_NONE if the sample says nothing */
+        uint64_t term, last_index;
+        uint64_t served; /* the operations that have succeeded so far */
+        uint64_t time_ns, heartbeat_ns;
+    } call, answer;     /* of the latest read */
+    uint32_t appending; /* the number of reads that must have caused an entry */
+    bool is_refuted;    /* a read has needed no entry, or the leader appends by itself */
+};
+
+struct read_sample read_sample_take(const struct expect_view *view, uint64_t served,
+                                    uint64_t time_ns);
+/* Judge the read that began at `watch->call`, and has just succeeded. */
+void read_watch_answer(struct read_watch *watch, struct read_sample answer);
+
 /* Look at all messages so far. Return true after describing a contradiction. `prompted` has the
  * peers whose election timers may have expired, even if they are stopped. */
 bool false_setting_find(const struct expect_view *view, const struct settings *settings,
-                        peer_set prompted, struct out *out);
+                        peer_set prompted, const struct read_watch *reads, struct out *out);
 
 #endif

@@ -3,7 +3,6 @@
 #include "fault/interpreter/interpreter_internal.h"
 
 #include "base/raft/time_scale.h"
-#include "fault/expect/false_setting.h"
 
 #include <stdlib.h>
 
@@ -402,7 +401,7 @@ static void note_false_setting(struct interpreter *run)
     peer_set prompted = is_old || has_user ? ~(peer_set)0 : run->prompted;
 
     char text[CAVEAT_TEXT_SIZE];
-    if (false_setting_find(&view, &run->plan->settings, prompted,
+    if (false_setting_find(&view, &run->plan->settings, prompted, &run->reads,
                            &(struct out){ text, sizeof(text), 0 }))
         caveat_add(&run->result.caveats, CAVEAT_FALSE_SETTING, NULL, text);
 }

@@ -5,6 +5,7 @@
 #ifndef FAULT_INTERPRETER_INTERPRETER_INTERNAL_H
 #define FAULT_INTERPRETER_INTERPRETER_INTERNAL_H
 
+#include "fault/expect/false_setting.h"
 #include "fault/interpreter/interpreter.h"
 #include "fault/watch/catch_up.h"
 #include "fault/watch/fault_log.h"
@@ -155,6 +156,7 @@ struct interpreter {
     bool is_left_running;     /* the cluster outlasts the plan */
     struct fault_log faults;
     struct request_watch requests;
+    struct read_watch reads;
     struct kind_watch kinds;
     struct instant_watch instants;
     const struct step *holds[HOLD_RULES_MAX]; /* the line of each of the backend's rules, or NULL */

@@ -184,6 +184,22 @@ static void start_unawaited(struct interpreter *run, const struct step *step)
     }
 }
 
+/* The sample is empty if the plan does not ask for ReadIndex, or if other clients are at work. */
+static struct read_sample sample_read(const struct interpreter *run)
+{
+    const struct backend *backend = run->backend;
+    bool has_other_clients = run->has_load || backend->count_served == NULL;
+    if (run->plan->settings.features.reads != READS_INDEX || has_other_clients)
+        return (struct read_sample){ 0 };
+
+    struct expect_view view;
+    backend->observe(backend->state, &view);
+    if (view.counts.burst_left > 0) return (struct read_sample){ 0 };
+
+    return read_sample_take(&view, backend->count_served(backend->state).operations,
+                            backend->cluster_now(backend->state));
+}
+
 bool interpreter_run_operation(struct interpreter *run, const struct step *step)
 {
     if (step->command->is_nowait) {
@@ -192,8 +208,10 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
     }
 
     struct answer answer;
+    bool is_read = step->command->verb == VERB_GET;
     if (run->pending == NULL) {
         if (!interpreter_has_reached(run, run->next_call_ns)) return false;
+        if (is_read) run->reads.call = sample_read(run);
         err_t err = interpreter_submit(run, step->command, &run->pending);
         interpreter_poll_again_soon(run);
         if (err == ERR_OK || (err == ERR_FULL && interpreter_may_wait_for_client(run)))
@@ -216,6 +234,7 @@ bool interpreter_run_operation(struct interpreter *run, const struct step *step)
         if (step->for_ns == 0 || !interpreter_has_reached(run, run->step_start_ns + step->for_ns))
             return false;
     }
+    if (is_read && answer.status == HISTORY_OK) read_watch_answer(&run->reads, sample_read(run));
     if (answer.status != HISTORY_OK && step_may_fail(step))
         run->result.tolerance.operations.of[verb_operation(step->command->verb)]++;
 
