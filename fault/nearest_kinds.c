@@ -2,6 +2,7 @@
 #include "fault/nearest_kinds.h"
 
 #include "base/suggestion.h"
+#include "base/words/message_words.h"
 
 #include <string.h>
 
@@ -44,8 +45,28 @@ struct misspelling misspelling_for(const struct message_kinds *typed,
     return slip;
 }
 
+/* Return the kind that logs and lanes show with this word, or 0. */
+static rpc_set find_short_word(const char *word)
+{
+    /* these two depend on a message's fields, so the table lacks them */
+    if (strcmp(word, "append") == 0 || strcmp(word, "probe") == 0)
+        return RPC_BIT(RPC_APPEND_ENTRIES, PART_REQUEST);
+
+    for (uint32_t kind = 0; kind < MESSAGE_NODE; kind++)
+        for (int granted = 1; granted >= 0; granted--) {
+            uint8_t rpc_kind = rpc_kind_of(kind, granted);
+            if (rpc_kind != RPC_UNRECOGNIZED &&
+                strcmp(word, message_words(kind, granted)->word) == 0)
+                return (rpc_set)1 << rpc_kind;
+        }
+    return 0;
+}
+
 struct misspelling misspelling_of_kind(const struct message_kinds *typed)
 {
+    struct message_kinds shown = { .rpcs = find_short_word(typed->type) };
+    if (shown.rpcs != 0) return misspelling_for(typed, &shown);
+
     struct nearest_kinds nearest = nearest_kinds_find(typed->type);
     return misspelling_for(typed, &nearest.kinds);
 }

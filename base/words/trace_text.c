@@ -139,6 +139,9 @@ static bool find_fact(const struct trace_event *event, struct template_name name
         { "refused", change_is_refused(event->extra) },
         { "restored", event->extra == CONFIGURATION_RESTORED },
 
+        /* HELD */
+        { "is_held", event->message_detail == TIME_NEVER },
+
         /* DUPLICATED */
         { "old", event->extra == 1 },
 

@@ -218,7 +218,9 @@ static const struct words {
     },
 
     /* the network */
-    [TRACE_DROPPED_LOSS] = { .text = "lose{s} {messages} from {other}[why? (lossy link)]" },
+    [TRACE_DROPPED_LOSS] = {
+        .text = "lose{s} {messages} from {other}[why? (dropped on the way)]",
+    },
     [TRACE_DROPPED_CUT] = { .text = "lose{s} {messages} from {other}[why? (link is cut)]" },
     [TRACE_DROPPED_CORRUPT] = { .text = "lose{s} {messages} from {other}[why?: wrong checksum]" },
     [TRACE_DROPPED_FULL] = {
@@ -231,10 +233,12 @@ static const struct words {
     [TRACE_KIND_FAULT] = { .text = "sets a fault for some messages from {other}" },
     [TRACE_RULE] = { .text = "sets the rule of link {other} > {to}" },
     [TRACE_SENT] = { .text = "sends to {other}: {message}" },
-    [TRACE_HELD] = { .text = "link {other} > {self} delays a message[why?: {message}]" },
+    [TRACE_HELD] = {
+        .text = "link {other} > {self} [is_held?holds|delays] a message[why?: {message}]",
+    },
     [TRACE_RECEIVED] = { .text = "receives from {other}: {message}" },
     [TRACE_LOST_LOSS] = {
-        .text = "loses a message from {other}[why? (lossy link)][more?: {message}]",
+        .text = "loses a message from {other}[why? (dropped on the way)][more?: {message}]",
     },
     [TRACE_LOST_CUT] = {
         .text = "loses a message from {other}[why? (link is cut)][more?: {message}]",

@@ -2,6 +2,7 @@
 #include "ctl/runner/printer.h"
 
 #include "ctl/runner/result_print.h"
+#include "fault/result/known_failure.h"
 
 /* The seeds are enough to name random plans. */
 static void add_title(struct out *out, const struct test_point *point)
@@ -18,11 +19,23 @@ static void add_foreign_work(struct out *out, const struct totals *totals)
     out_add(out, "%.1f s of virtual time", (double)totals->counts[COUNT_VIRTUAL_MS] / 1000);
 }
 
+static void print_other_failure(const struct test_point *point, struct tap *tap)
+{
+    if (point->outcome == NULL || point->test->plan == NULL) return;
+
+    char text[CAVEAT_TEXT_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    if (known_failure_describe_other(&out, point->test->plan, &point->outcome->result))
+        tap_comment(tap, "%s", text);
+}
+
 void printer_remarks(const struct test_point *point, struct tap *tap)
 {
     if (point == NULL) return;
 
     enum test_verdict verdict = summary_verdict(point->summary, point->totals);
+    if (verdict == TEST_FAILED) print_other_failure(point, tap);
+
     bool steps_have_answers = report_is_single_run(point) && tap_shows_details(tap);
     if (!steps_have_answers) report_answers(point, tap);
     if (report_is_single_run(point))

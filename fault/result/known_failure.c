@@ -19,6 +19,22 @@ bool known_failure_is_new(const struct plan *plan, const struct run_result *resu
     return run_result_has_failed(result);
 }
 
+bool known_failure_describe_other(struct out *out, const struct plan *plan,
+                                  const struct run_result *result)
+{
+    if (!plan->heeds_known_failures || !known_failure_is_new(plan, result)) return false;
+
+    bool has_any = false;
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (step->kind != STEP_KNOWN_FAILURE) continue;
+
+        if (has_any) out_add(out, " or %s", step->value);
+        else out_add(out, "this is %s, not the known failure %s", result->id.text, step->value);
+        has_any = true;
+    }
+    return has_any;
+}
+
 static void judge_line(const struct step *step, struct run_result *result)
 {
     char line[16];
@@ -31,9 +47,13 @@ static void judge_line(const struct step *step, struct run_result *result)
     }
 
     bool may_be_hidden = ignore_list_total(&result->ignored).runs > 0;
-    caveat_add_formatted(&result->caveats, CAVEAT_MISSING_FAILURE, line,
-                         "line %u: the known failure %s did not occur%s", step->line, step->value,
-                         may_be_hidden ? ", or --ignore has hidden it" : "");
+    char text[CAVEAT_TEXT_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "line %u: the known failure ", step->line);
+    if (result->end == PLAN_DONE) out_add(&out, "%s did not occur", step->value);
+    else out_add(&out, "%s occurred, but %s did not", result->id.text, step->value);
+    if (may_be_hidden) out_add(&out, ", or --ignore has hidden it");
+    caveat_add(&result->caveats, CAVEAT_MISSING_FAILURE, line, text);
 }
 
 void known_failure_judge(const struct plan *plan, struct run_result *result)

@@ -12,6 +12,9 @@
 
 /* Return true if the run has failed, and its plan does not expect that. */
 bool known_failure_is_new(const struct plan *plan, const struct run_result *result);
+/* If the run has failed in another way than the plan declares, append that and return true. */
+bool known_failure_describe_other(struct out *out, const struct plan *plan,
+                                  const struct run_result *result);
 /* Add the caveats to a finished run. After a known failure, it counts as passed.
  * A second call changes nothing. */
 void known_failure_judge(const struct plan *plan, struct run_result *result);

@@ -365,6 +365,8 @@ struct model *scene_manual(void)
                                             MESSAGE_VOTE_REQUEST, .flags = 0 };
     model->held[2] =
         (struct held_message){ TIME_NEVER, now, 7, 1, 40, 1, 2, MESSAGE_VOTE_REPLY, .flags = 0 };
+    for (uint32_t i = 0; i < 3; i++)
+        model->held[i].rpc_kind = rpc_kind_of(model->held[i].kind, true);
     model->held_count = 3;
     return model;
 }

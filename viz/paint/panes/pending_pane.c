@@ -39,6 +39,21 @@ static const struct message_event *find_sent_event(const struct model *model,
     return NULL;
 }
 
+/* Draw the kind by which a plan selects a held message, and return the next column. The text of a
+ * recorded MESSAGE_NODE already begins with it. */
+static int paint_kind(const struct area *area, int y, const struct held_message *message,
+                      const struct message_event *sent)
+{
+    bool has_short_word = sent == NULL || sent->kind != MESSAGE_NODE;
+    uint8_t kind = sent != NULL ? message_event_rpc_kind(sent) : message->rpc_kind;
+    bool is_held = message->deliver_at_ns == TIME_NEVER;
+    if (!is_held || !has_short_word || kind >= RPC_UNRECOGNIZED) return TEXT;
+
+    char name[MESSAGE_TYPE_SIZE];
+    rpc_kind_print(&(struct out){ name, sizeof(name), 0 }, kind);
+    return put_text(area, y, TEXT, INK_PLAIN, "%s: ", name);
+}
+
 static void paint_message(const struct area *area, int y, const struct model *model,
                           const struct held_message *message)
 {
@@ -51,7 +66,7 @@ static void paint_message(const struct area *area, int y, const struct model *mo
         space_time_message_text(sent, space_time_is_probe(&model->space_time, sent), text,
                                 sizeof(text));
     else snprintf(text, sizeof(text), "%s", message_kind_name(message->kind));
-    x = put_text(area, y, TEXT, INK_PLAIN, "%s", text);
+    x = put_text(area, y, paint_kind(area, y, message, sent), INK_PLAIN, "%s", text);
     if ((message->flags & HELD_COPY) != 0) x = put_text(area, y, x, INK_FAULT, ", copy");
     if ((message->flags & HELD_CORRUPT) != 0) put_text(area, y, x, INK_BAD, ", corrupted");
 }
@@ -121,7 +136,8 @@ static int paint_held_in_past(const struct area *area, const struct model *model
         const struct transit *transit = &in_flight->transit[i];
         if (transit->deliver_at_ns != TIME_NEVER) continue;
 
-        struct held_message message = { .sequence = transit->sent.sequence,
+        struct held_message message = { .deliver_at_ns = TIME_NEVER,
+                                        .sequence = transit->sent.sequence,
                                         .from = transit->sent.from,
                                         .to = transit->sent.to,
                                         .flags = transit->is_copy ? HELD_COPY : 0 };
@@ -133,26 +149,28 @@ static int paint_held_in_past(const struct area *area, const struct model *model
     return y;
 }
 
-static void paint_empty(const struct area *area, const struct model *model, const struct view *view)
+static void paint_empty(const struct area *area, const struct model *model, const struct view *view,
+                        bool has_list)
 {
-    int used = model->past ? paint_held_in_past(area, model) : 0;
-    int top = MIN_OF(used + (used > 0), area->rows);
+    int top = MIN_OF((int)has_list, area->rows);
     const struct area rest = area_part(area, top, 0, area->rows - top, area->columns);
 
-    if (model->past) paint_past(&rest, model, view, used > 0);
+    if (model->past) paint_past(&rest, model, view, has_list);
     else put_text(area, 0, 1, INK_QUIET, "no message is held, and no peer reports a running timer");
 }
 
-void paint_pending(const struct area *pane, const struct model *model, const struct view *view)
+/* `has_list` says that the held messages of a recording are above `pane`. */
+static void paint_rows(const struct area *pane, const struct model *model, const struct view *view,
+                       bool has_list)
 {
     enum { TITLE_MIN_ROWS = 14 };
     struct pending list[PENDING_MAX];
     uint32_t count = pending_list(model, list);
     if (count == 0) {
-        paint_empty(pane, model, view);
+        paint_empty(pane, model, view, has_list);
         return;
     }
-    int title = pane->rows >= TITLE_MIN_ROWS;
+    int title = pane->rows >= TITLE_MIN_ROWS && !has_list;
     if (title)
         put_text(pane, 0, PEERS, INK_TITLE, "%-*s%s", TEXT - PEERS, "peer              due in",
                  "what happens");
@@ -182,4 +200,13 @@ void paint_pending(const struct area *pane, const struct model *model, const str
     if (count > (uint32_t)after)
         put_text(area, after, PEERS + 1, INK_QUIET, "%d more (j and k scroll)", (int)count - after);
     if (list[chosen].message != NULL) paint_fields(area, after + 1, model, list[chosen].message);
+}
+
+void paint_pending(const struct area *pane, const struct model *model, const struct view *view)
+{
+    int used = model->past && model->held_count == 0 ? paint_held_in_past(pane, model) : 0;
+    if (used > 0 && used >= pane->rows) return;
+
+    const struct area rest = area_part(pane, used, 0, pane->rows - used, pane->columns);
+    paint_rows(&rest, model, view, used > 0);
 }
