@@ -29,8 +29,32 @@ void preview_add_bytes(struct out *out, const uint8_t *bytes, size_t count, bool
     }
 }
 
+/* Spell quotes and backslashes as a plan does. */
+static void add_escaped(struct out *out, const uint8_t *bytes, size_t count)
+{
+    size_t from = 0;
+    out_add(out, "\"");
+    for (size_t at = 0; at < count; at++) {
+        if (bytes[at] != '"' && bytes[at] != '\\') continue;
+
+        preview_add_bytes(out, bytes + from, at - from, true);
+        out_add(out, "\\%c", bytes[at]);
+        from = at + 1;
+    }
+    preview_add_bytes(out, bytes + from, count - from, true);
+    out_add(out, "\"");
+}
+
 void preview_add_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted)
 {
+    size_t shown = MIN_OF(count, out->size);
+    bool has_marks =
+        count > 0 && (memchr(bytes, '"', shown) != NULL || memchr(bytes, '\\', shown) != NULL);
+    if (has_marks && !quoted) {
+        add_escaped(out, bytes, shown);
+        return;
+    }
+
     quoted = quoted || count == 0 || memchr(bytes, ' ', MIN_OF(count, out->size)) != NULL;
     if (quoted) out_add(out, "\"");
     preview_add_bytes(out, bytes, count, false);

@@ -10,7 +10,8 @@
 /* Print bytes, escaping everything but printable UTF-8. Unless `is_text` is set, also escape a
  * backslash that looks like such an escape. Read only as many bytes as can be shown. */
 void preview_add_bytes(struct out *out, const uint8_t *bytes, size_t count, bool is_text);
-/* Print a key or a value, in quotes if `quoted` is set, or if it is empty or contains a space. */
+/* Print a key or a value, in quotes if `quoted` is set, or if it is empty or contains a space.
+ * Unless `quoted` is set, quotes and backslashes are spelled as in a plan. */
 void preview_add_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted);
 /* Truncate an overlong description with "...", without splitting an escape sequence. Return its
  * length. */

@@ -1,6 +1,8 @@
 /* base/words/operation_bar.c - places each call and answer by its rank among all of them. */
 #include "base/words/operation_bar.h"
 
+#include "base/words/operation_text.h"
+
 static bool precedes(struct bar_end a, struct bar_end b)
 {
     return a.time_ns != b.time_ns ? a.time_ns < b.time_ns : !a.is_answer && b.is_answer;
@@ -61,6 +63,5 @@ void operation_bar_add_answer(struct out *out, const struct operation_bar *bar)
     struct operation_event operation = operation_event_decode(&bar->answer);
 
     if (operation.answer != ANSWER_VALUE) out_add(out, "%s", words[operation.answer]);
-    else if (operation.output[0] == '\0') out_add(out, "\"\"");
-    else out_add(out, "%s", long_text_restore(operation.output).text);
+    else operation_add_output(out, long_text_restore(operation.output).text);
 }

@@ -3,13 +3,22 @@
 
 #include <string.h>
 
-/* Append a value, in quotes if it would look like a part of the sentence. */
+void operation_add_word(struct out *out, const char *word)
+{
+    out_add(out, " ");
+    if (word[0] == '\0' || strpbrk(word, " ;,:\"\\") != NULL) out_quoted_word(out, word);
+    else out_add(out, "%s", word);
+}
+
+void operation_add_output(struct out *out, const char *output)
+{
+    if (output[0] == '\0' || strpbrk(output, "\"\\") != NULL) out_quoted_word(out, output);
+    else out_add(out, "%s", output);
+}
+
 static void add_value(struct out *out, const char *stored)
 {
-    struct long_text whole = long_text_restore(stored);
-    const char *value = whole.text;
-    const char *quote = value[0] == '\0' || strpbrk(value, " ;,:") != NULL ? "\"" : "";
-    out_add(out, " %s%s%s", quote, value, quote);
+    operation_add_word(out, long_text_restore(stored).text);
 }
 
 void operation_event_describe(struct out *out, const struct trace_event *event)

@@ -5,6 +5,8 @@
 #include "base/character.h"
 #include "base/text.h"
 #include "base/words/operation_bar.h"
+#include "base/words/operation_text.h"
+#include "base/words/short_word.h"
 #include "check/history/client_record.h"
 #include "check/history/history_attempts.h"
 #include "check/history/history_event.h"
@@ -183,36 +185,41 @@ struct bar_row {
     char request[ROW_BYTES], answer[ROW_BYTES];
 };
 
-static void add_word(struct out *out, const char *text, size_t limit)
-{
-    char shown[LONG_TEXT_MAX + 1] = "nil";
-    if (text != NULL) long_text_shorten(shown, limit + 1, text);
-    text_sanitize(shown, sizeof(shown));
+struct row_style {
+    struct drawn_words words;
+    bool has_literals; /* a string already has its quotes and escapes */
+};
 
-    bool is_like_nil = text != NULL && strcmp(text, "nil") == 0;
-    bool needs_quotes = shown[0] == '\0' || strpbrk(shown, " ;,:") != NULL || is_like_nil;
-    out_add(out, needs_quotes ? " \"%s\"" : " %s", shown);
+static void add_word(struct out *out, const char *text, const struct row_style *style)
+{
+    if (text == NULL) out_add(out, " nil");
+    else if (strcmp(text, "nil") == 0) out_add(out, " \"nil\"");
+    else if (style->has_literals && text[0] == '"')
+        out_add(out, " %s", short_word(&style->words, text).text);
+    else operation_add_word(out, short_word(&style->words, text).text);
 }
 
-/* Give each value at most `limit` bytes. All rows have one key, so a long one is omitted. */
-static struct bar_row row_of(const struct operation *operation, size_t limit, bool is_wrong)
+/* All rows have one key, so "KEY" stands for a long one. */
+static struct bar_row row_of(const struct operation *operation, const struct row_style *style,
+                             bool is_wrong)
 {
     struct bar_row row = { .bar = bar_of(operation) };
     struct out request = { row.request, ROW_BYTES, 0 }, answer = { row.answer, ROW_BYTES, 0 };
     out_add(&request, "%s", operation_name(operation->op));
     bool is_key_short = strlen(operation->key) <= WORD_BYTES_MIN;
-    add_word(&request, is_key_short || limit == LONG_TEXT_MAX ? operation->key : "...", limit);
-    if (operation->op == OPERATION_CAS) add_word(&request, operation->expect, limit);
-    if (has_value(operation)) add_word(&request, operation->value, limit);
+    bool shows_key = is_key_short || style->words.limit_bytes == LONG_TEXT_MAX;
+    add_word(&request, shows_key ? operation->key : "KEY", style);
+    if (operation->op == OPERATION_CAS) add_word(&request, operation->expect, style);
+    if (has_value(operation)) add_word(&request, operation->value, style);
     if (operation->peer != 0) out_add(&request, " on %u", operation->peer);
 
-    char output[LONG_TEXT_MAX + 1] = "";
+    struct long_text output = {};
     if (operation_event_decode(&row.bar.answer).answer == ANSWER_VALUE)
-        long_text_shorten(output, limit + 1, operation->output);
-    text_sanitize(output, sizeof(output));
+        output = short_word(&style->words, operation->output);
 
-    if (output[0] != '\0') out_add(&answer, "%s", output);
-    else operation_bar_add_answer(&answer, &row.bar);
+    if (output.text[0] == '\0') operation_bar_add_answer(&answer, &row.bar);
+    else if (style->has_literals) out_add(&answer, "%s", output.text);
+    else operation_add_output(&answer, output.text);
     if (is_wrong) out_add(&answer, " (wrong)");
     return row;
 }
@@ -228,17 +235,26 @@ static struct row_widths fit_rows(struct bar_row *rows, size_t count, const stru
     const size_t *indexes = result->counterexample + result->counterexample_count - count;
     int narrowest = MIN_OF(4 * (int)count, BAR_COLUMNS);
 
-    for (size_t limit = LONG_TEXT_MAX;; limit--) {
+    const char *texts[3 * BARS_MAX];
+    struct row_style style = { { texts, 3 * count, LONG_TEXT_MAX }, history->has_literals };
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *operation = &history->operations[indexes[i]];
+        texts[3 * i] = operation->expect;
+        texts[3 * i + 1] = operation->value;
+        texts[3 * i + 2] = operation->output;
+    }
+
+    for (;; style.words.limit_bytes--) {
         int request_width = 0, answer_width = 0;
         for (size_t i = 0; i < count; i++) {
             const struct operation *operation = &history->operations[indexes[i]];
-            rows[i] = row_of(operation, limit, operation == result->reason.suspect);
+            rows[i] = row_of(operation, &style, operation == result->reason.suspect);
             request_width = MAX_OF(request_width, text_width(rows[i].request));
             answer_width = MAX_OF(answer_width, text_width(rows[i].answer));
         }
 
         int room = MIN_OF(ROW_COLUMNS - request_width - answer_width, BAR_COLUMNS);
-        if (room >= narrowest || limit == WORD_BYTES_MIN)
+        if (room >= narrowest || style.words.limit_bytes == WORD_BYTES_MIN)
             return (struct row_widths){ request_width, MAX_OF(room, narrowest) };
     }
 }

@@ -2,6 +2,7 @@
  * condition until it holds or its time is over. fault/expect/expect.c evaluates it. */
 #include "fault/interpreter/interpreter_internal.h"
 
+#include "base/words/operation_text.h"
 #include "fault/syntax/selector_syntax.h"
 
 #include <string.h>
@@ -32,9 +33,12 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
         interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
         return false;
     }
-    out_add(&(struct out){ run->observed, sizeof(run->observed), 0 }, "%s is %s",
-            text_excerpt(step->key, 200).text,
-            answer.found ? text_excerpt(answer.output, 200).text : "absent");
+
+    struct out observed = { run->observed, sizeof(run->observed), 0 };
+    operation_add_output(&observed, text_excerpt(step->key, 200).text);
+    out_add(&observed, " is ");
+    operation_add_output(&observed,
+                         answer.found ? text_excerpt(answer.output, 200).text : "absent");
     if (step->value == NULL) return true;
     return answer.found && strcmp(answer.output, step->value) == 0;
 }

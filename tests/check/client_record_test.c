@@ -472,7 +472,8 @@ static const struct spelling_row {
     const char *value, *entry;
 } spelling_rows[] = {
     { "<b>", "put x <b>" },
-    { "a\"b", "put x a\"b" },
+    { "a\"b", "put x \"a\\\"b\"" },
+    { "a\"b", "put x a\"b" }, /* as a user's node may report it */
     { "a:b", "put x a:b" },
     { "a b", "put x a b" }, /* as examples/raft.py reports it */
     { "a rather long value", "put x \"a rather long value\"" },
