@@ -17,7 +17,7 @@ enum step_kind {
 };
 enum step_death { DEATH_NONE, DEATH_KILLED, DEATH_STOPPED };
 
-enum { RELATED_STEPS_MAX = 2 };
+enum { RELATED_STEPS_MAX = 2, BACKLOG_MAX = 3 };
 /* The facts by which a step is chosen. Its lines are the quotes that step_next_event() finds. */
 struct node_step {
     enum step_kind kind;
@@ -52,6 +52,11 @@ struct node_step {
      * restart, these are the steps with the disk error and with the kill. For an output, they are
      * the last inputs that have come in a row. */
     uint64_t related[RELATED_STEPS_MAX];
+
+    /* While a thread is stopped, an input may wait, and an output may belong to an earlier one. */
+    bool may_defer_input; /* nothing shows that the node has handled its input in this turn */
+    /* If a thread goes on in this step, the first positions of the last such turns, or 0. */
+    uint64_t backlog[BACKLOG_MAX];
 };
 
 /* Start with a zeroed one. */
