@@ -11,8 +11,9 @@ static void quote_error(struct attempts *attempts, const struct peer_error *erro
     bool lack_answers = outcomes[HISTORY_UNKNOWN] >= outcomes[HISTORY_FAIL];
     if (error->count == 0 || (error->is_redirection && lack_answers)) return;
 
-    if (error->has_code) out_add(&out, "code %lld", (long long)error->code);
-    if (error->text[0] != '\0') out_add(&out, "%s%s", error->has_code ? ": " : "", error->text);
+    bool shows_code = error->has_code && error->code != 0; /* an omitted code also counts as 0 */
+    if (shows_code) out_add(&out, "code %lld", (long long)error->code);
+    if (error->text[0] != '\0') out_add(&out, "%s%s", shows_code ? ": " : "", error->text);
 }
 
 static void add_kind(struct attempts *sum, const struct attempts *kind)

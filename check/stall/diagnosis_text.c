@@ -18,6 +18,8 @@ static void add_error(struct out *out, const struct peer_error *error)
         if (error->change.peers != 0) change_print(out, &error->change);
         else out_add(out, "change");
         out_add(out, "` with `%s`", change_outcome_words[error->outcome]);
+    } else if (error->has_code && error->code == 0) { /* an omitted code also counts as 0 */
+        out_add(out, " answered with an error");
     } else if (error->has_code) {
         out_add(out, " answered error %lld", (long long)error->code);
     } else {

@@ -27,20 +27,52 @@ static void print_stall(struct tap *tap, const struct diagnosis_text *stall)
     for (uint32_t i = 0; i < stall->detail_count; i++) tap_yaml_item(&list, stall->details[i]);
 }
 
+/* What a verdict says about the nodes, around its own cause. */
+struct remarks {
+    char before[sizeof((struct run_result){}.node_problems)];
+    char after[sizeof((struct run_result){}.node_problems)];
+    struct last_words words;
+};
+
+/* If a node has stopped reading after an exception, the other signs of a stall only follow from
+ * that. A node that still runs has a last input only in this case. */
+static struct remarks collect_remarks(const struct interpreter *run,
+                                      const struct violation *violation)
+{
+    struct remarks remarks = {};
+    char problems[sizeof(remarks.after)] = ""; /* each begins with "; " */
+    if (run->backend->add_node_problems != NULL)
+        run->backend->add_node_problems(
+            run->backend->state, &(struct out){ problems, sizeof(problems), 0 }, &remarks.words);
+
+    bool is_stall =
+        violation_kind(violation) == FAILURE_UNMET_EXPECTATION && !violation_is_crash(violation);
+    bool has_stopped_reading = remarks.words.input[0] != '\0' && problems[0] != '\0';
+    struct out before = { remarks.before, sizeof(remarks.before), 0 };
+    struct out after = { remarks.after, sizeof(remarks.after), 0 };
+
+    run_result_add_origin(&after, &run->result);
+    if (is_stall && has_stopped_reading) out_add(&before, "%s; ", problems + strlen("; "));
+    else out_add(&after, "%s", problems);
+    return remarks;
+}
+
+static void prepend_detail(struct violation *violation, const char *text)
+{
+    char detail[sizeof(violation->detail)];
+    out_add(&(struct out){ detail, sizeof(detail), 0 }, "%s%s", text, violation->detail);
+    violation_set_detail(violation, detail);
+}
+
 /* `stall` is NULL unless a step has stalled for a known cause. */
 static void report_failure(struct interpreter *run, const char *name, const char *cause,
                            const struct diagnosis_text *stall, const struct violation *violation,
                            struct failure_id id)
 {
-    char problems[sizeof(run->result.node_problems)] = "";
-    struct out problems_out = { problems, sizeof(problems), 0 };
-    struct last_words words = { 0 };
-    run_result_add_origin(&problems_out, &run->result);
-    if (run->backend->add_node_problems != NULL)
-        run->backend->add_node_problems(run->backend->state, &problems_out, &words);
-
+    struct remarks remarks = collect_remarks(run, violation);
     char reason[sizeof(run->result.failure)];
-    out_add(&(struct out){ reason, sizeof(reason), 0 }, "%s%s", cause, problems);
+    out_add(&(struct out){ reason, sizeof(reason), 0 }, "%s%s%s", remarks.before, cause,
+            remarks.after);
 
     enum failure_kind kind = violation_kind(violation);
     bool halts_peers = !failure_is_found_by_plan(kind);
@@ -63,11 +95,12 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->end = end;
         result->id = id;
         result->violation = *violation;
-        result->last_words = words;
+        result->last_words = remarks.words;
         bool has_only_reason = is_unmet && stall == NULL && !violation_is_crash(violation);
         if (has_only_reason) violation_set_detail(&result->violation, reason);
+        else if (remarks.before[0] != '\0') prepend_detail(&result->violation, remarks.before);
         snprintf(result->node_problems, sizeof(result->node_problems), "%s",
-                 has_only_reason ? "" : problems);
+                 has_only_reason ? "" : remarks.after);
         if (step != NULL) set_failed_step(run, step);
     } else if (!failure_is_found_by_plan(kind) && !failure_is_rule(kind)) {
         out_add(&(struct out){ result->sequel, sizeof(result->sequel), 0 }, "%s", cause);

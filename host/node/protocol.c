@@ -918,6 +918,23 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
     return protocol_problem(PROBLEM_NOT_A_MESSAGE, "to ringside: %s", message->type);
 }
 
+/* Return true if a line begins with two whole messages. */
+static bool has_two_messages(const char *line, size_t length)
+{
+    for (int count = 0; count < 2; count++) {
+        json_error_t end;
+        json_t *message = json_loadb(line, length, JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, &end);
+        bool is_message = json_object_get(message, "body") != NULL;
+        json_decref(message);
+        if (!is_message) return false;
+
+        CHECK((size_t)end.position <= length);
+        line += end.position;
+        length -= (size_t)end.position;
+    }
+    return true;
+}
+
 /* The parser also refuses some valid JSON, such as thousands of nested arrays. */
 static enum node_problem explain_unparsed(const char *line, size_t length,
                                           const json_error_t *error)
@@ -928,6 +945,11 @@ static enum node_problem explain_unparsed(const char *line, size_t length,
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "%s", error->text);
     default: break;
     }
+
+    if (has_two_messages(line, length))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE,
+                                "two messages share a line; threads must write each line with one "
+                                "call, or under a lock");
 
     const size_t quoted_bytes = 100;
     return protocol_problem(PROBLEM_NOT_JSON, "%.*s%s", (int)MIN_OF(length, quoted_bytes), line,

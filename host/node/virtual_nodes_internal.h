@@ -23,6 +23,12 @@ struct node {
         uint64_t since_ns, messages, requests;
     } silence;
     struct preloaded_node preloaded;
+    /* Python prints the same if its main thread dies, and if that thread catches an exception. */
+    struct last_exception {
+        char text[PANIC_LINE_SIZE + PANIC_ORIGIN_SIZE + 8]; /* with its place, or "" */
+        uint32_t read_mark; /* of the last line that the node has read */
+        uint64_t read_ns;   /* no earlier than when it has read that line */
+    } exception;
     /* A message before init_ok, which is a problem only if the node then accepts virtual time. */
     struct violation early_message;
 };
@@ -98,6 +104,8 @@ void virtual_node_withhold_verdict(const struct node *node, const char *action, 
 uint64_t virtual_node_turn_key(const struct node *node);
 void virtual_node_end_stuck_turn(struct node *node, enum stuck_kind kind);
 void virtual_node_check_memory(struct node *node);
+/* Call this after each turn of a node with the preloaded library. */
+void virtual_node_track_exception(struct node *node);
 
 /* The context of the following callbacks is a struct node. */
 void virtual_node_on_problem(void *context, const struct session_problem *problem);

@@ -2,6 +2,7 @@
  * stuck node fails the run or leaves it without a verdict (VN2, VN4). */
 #include "host/node/virtual_nodes_internal.h"
 
+#include "base/text_mark.h"
 #include "host/process/start_advice.h"
 #include "host/shared/node_text.h"
 
@@ -43,12 +44,65 @@ err_t virtual_nodes_check_start(const struct virtual_nodes *nodes)
                    advice);
 }
 
+void virtual_node_track_exception(struct node *node)
+{
+    const struct panic_scanner *scanner = child_stderr(node->session.child);
+    struct last_exception *last = &node->exception;
+    if (scanner->panic[0] == '\0') {
+        last->text[0] = '\0';
+        return;
+    }
+
+    struct out out = { last->text, sizeof(last->text), 0 };
+    if (scanner->is_reason_fatal && scanner->place[0] != '\0')
+        out_add(&out, "%s (at %s)", scanner->reason, scanner->place);
+    else if (last->text[0] == '\0') out_add(&out, "%s", scanner->panic);
+    node_text_clean(last->text);
+
+    const char *line = child_last_read(node->session.child);
+    uint32_t mark = line != NULL ? text_mark_of(line, strlen(line)) : 0;
+    if (mark != last->read_mark || child_is_ready(node->session.child))
+        last->read_ns = node->nodes->cluster_ns;
+    last->read_mark = mark;
+}
+
+/* Return true if a node has printed an exception, and has left a line unread for a second. */
+static bool has_stopped_reading(const struct node *node)
+{
+    const struct session *session = &node->session;
+    if (session->child == NULL || session->end != SESSION_RUNNING) return false;
+    if (session_is_blocked(session) || session->syncing_threads > 0) return false;
+
+    bool is_overdue = node->nodes->cluster_ns >= node->exception.read_ns + NS_PER_S;
+    return node->exception.text[0] != '\0' && is_overdue && !child_is_ready(session->child);
+}
+
+/* Describe the first such node, and return false if there is none. */
+static bool add_stopped_reader(const struct virtual_nodes *nodes, struct out *out,
+                               struct last_words *words)
+{
+    for (const struct node *node = nodes->node + 1; node <= nodes->node + PEER_MAX; node++) {
+        const char *line = has_stopped_reading(node) ? child_last_read(node->session.child) : NULL;
+        if (line == NULL) continue;
+
+        out_add(out, "; peer %u has printed %s, and has stopped reading", node->id,
+                node->exception.text);
+        out_add(&(struct out){ words->cause, sizeof(words->cause), 0 }, "%s", node->exception.text);
+        node_text_add_line(&(struct out){ words->input, sizeof(words->input), 0 }, line,
+                           strlen(line));
+        node_text_clean(words->input);
+        return true;
+    }
+    return false;
+}
+
 void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out, struct last_words *words)
 {
     if (virtual_nodes_problem(nodes) != NULL) {
         *words = nodes->last_words;
         return;
     }
+    if (add_stopped_reader(nodes, out, words)) return;
 
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         const struct session *session = &nodes->node[id].session;

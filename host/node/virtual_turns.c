@@ -258,6 +258,7 @@ static void run_node(struct node *node)
     /* the library ends a turn after all output, whereas `idle` can overtake stderr */
     if (!node->nodes->is_preloaded || !session->is_idle) child_read_stderr(session->child);
     session_check_threads(session);
+    if (node->nodes->is_preloaded) virtual_node_track_exception(node);
 
     if (session->has_declined_clock && is_undecided(node->nodes))
         *node->nodes->needs_preload = node->nodes->must_repeat = true;

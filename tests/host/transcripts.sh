@@ -41,6 +41,8 @@ fitting_layout() { is_current tests/ctl/terminal/fit.md; }
 
 holdups_layout() { is_current tests/ctl/terminal/holdups.md; }
 
+late_threads_layout() { is_current tests/ctl/terminal/late.md; }
+
 message_rules_layout() { is_current tests/ctl/terminal/messages.md; }
 
 server_layout() {
@@ -110,5 +112,5 @@ stale_output_is_noticed() {
 }
 
 [ $# -gt 0 ] || set -- go_layout stuck_go_node course_layout fitting_layout holdups_layout message_rules_layout server_layout readme course_guide \
-    evidence_layout node_guide library_guide server_guide reference disk_reference stale_output_is_noticed
+    evidence_layout late_threads_layout node_guide library_guide server_guide reference disk_reference stale_output_is_noticed
 run_tests true "$@"
