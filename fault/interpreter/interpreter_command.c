@@ -255,8 +255,8 @@ static bool skips_request(struct interpreter *run, const struct step *step)
     bool has_expectation =
         step_may_fail(step) || step->ending != ENDING_USUAL || step->outcomes != 0;
     bool is_under_way = run->pending != NULL || run->report_due_ns != 0;
-    if (!plan_excuses_miss(run->plan, step) || !is_awaited || has_expectation || is_under_way)
-        return false;
+    bool may_miss = plan_excuses_miss(run->plan, step) && !has_expectation;
+    if (!may_miss || !is_awaited || is_under_way) return false;
 
     peer_set dead = needed_peers(run, command);
     if (dead == 0) return false;

@@ -90,7 +90,8 @@ static uint32_t known_peers(const struct parser *parser)
 static bool can_miss(enum step_kind kind)
 {
     bool runs_verb = kind == STEP_COMMAND || kind == STEP_EVERY || kind == STEP_ALSO;
-    return runs_verb || kind == STEP_AT || kind == STEP_AWAIT || kind == STEP_NAME;
+    bool awaits_moment = kind == STEP_AT || kind == STEP_AWAIT;
+    return runs_verb || awaits_moment || kind == STEP_NAME;
 }
 
 static void add_step(struct parser *parser, struct step step)
