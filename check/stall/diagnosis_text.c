@@ -164,7 +164,10 @@ static void add_state(struct out *out, const struct cluster_facts *facts, uint32
         out_add(out, ": last seen as %s of term %llu", role_name((uint32_t)seen.role),
                 U(seen.term));
 
-    if (coverage_has(coverage, STATE_BIT(TERM))) out_add(out, ", term %llu", U(peer->term));
+    /* a server has term 0 until a poll has shown its real one */
+    bool knows_term = peer->term != 0 || coverage.program != PROGRAM_SERVER;
+    if (coverage_has(coverage, STATE_BIT(TERM)) && knows_term)
+        out_add(out, ", term %llu", U(peer->term));
     bool has_log = coverage_has(coverage, STATE_BIT(LOG));
     if (has_log) out_add(out, ", last entry %llu", U(peer->last_index));
     if (has_log && peer->last_term != 0) out_add(out, " of term %llu", U(peer->last_term));
