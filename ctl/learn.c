@@ -2,7 +2,7 @@
 #include "base/process/interrupt.h"
 #include "cluster/live/control/control_socket.h"
 #include "ctl/learn/lesson_run.h"
-#include "ctl/modes/run_plan.h"
+#include "ctl/modes/real_mode.h"
 #include "ctl/subcommands.h"
 
 #include <stdio.h>
@@ -63,10 +63,9 @@ static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
     if (lesson_parse(part, &plan) != ERR_OK) return false;
 
     struct job_outcome outcome;
-    bool can_continue = run_plan_and_print(&config, part->file, &plan, tap, &outcome) == ERR_OK;
-    if (can_continue) *code = run_plan_exit_code(&config, &outcome.result);
+    err_t err = real_mode_run_point(&config, part->file, &plan, tap, &outcome, code);
     plan_free(&plan);
-    return can_continue;
+    return err == ERR_OK;
 }
 
 static int run_tests(const struct learn *learn)

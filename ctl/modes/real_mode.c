@@ -77,6 +77,28 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
     return ERR_OK;
 }
 
+static const struct test_mode single_mode = { true, .run = run_once, .explain = explain_run };
+
+err_t real_mode_run_point(const struct run_config *config, const char *name,
+                          const struct plan *plan, struct tap *tap, struct job_outcome *outcome,
+                          int *code)
+{
+    /* the steps of a plan that is expected to fail would contradict its test point */
+    struct tap steps = { 0 };
+    if (config->expected_code == EXIT_OK) steps = tap_subtest(tap, name);
+    err_t err = run_plan(config, name, plan, &steps, outcome);
+    if (err != ERR_OK) return err;
+    tap_plan(&steps);
+
+    struct test_options options = test_options_default();
+    options.shared = config->shared;
+    struct test test = { name, plan, .job_count = 1, .expected_code = config->expected_code };
+    test.is_generated = config->job != NULL && config->job->test->is_generated;
+    *code = suite_print_run(&(struct suite){ "run", &options, .mode = &single_mode }, &test,
+                            outcome, tap);
+    return ERR_OK;
+}
+
 /* ---- a range of seeds ---- */
 
 static void save_text(const char *folder, const char *name, const char *text)
@@ -98,8 +120,9 @@ static err_t run_quietly(const struct run_config *config, const struct plan_run 
     struct tap tap = { .file = open_memstream(&output, &bytes) };
     CHECK_ALLOCATED(tap.file);
 
+    int code;
     tap_begin(&tap, 1);
-    err_t err = run_plan_and_print(config, PLAN_FILE, &plan_run->plan, &tap, outcome);
+    err_t err = real_mode_run_point(config, PLAN_FILE, &plan_run->plan, &tap, outcome, &code);
     fclose(tap.file);
 
     if (outcome->folder[0] != '\0') {
@@ -216,9 +239,8 @@ static err_t probe(const struct shared_options *options, struct node_traits *tra
 int real_mode_run(const struct test_options *options, const char *name,
                   const struct plan_files *files)
 {
-    static const struct test_mode single = { true, .run = run_once, .explain = explain_run };
     static const struct test_mode range = { true, .run = run_seed, .explain = explain_seed };
-    struct suite suite = { "run", options, options->has_seeds ? &range : &single,
+    struct suite suite = { "run", options, options->has_seeds ? &range : &single_mode,
                            .context = &name };
 
     file_history_share();

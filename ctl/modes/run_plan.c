@@ -12,7 +12,6 @@
 #include "ctl/runner/plan_files.h"
 #include "ctl/runner/progress.h"
 #include "ctl/runner/recorder.h"
-#include "ctl/runner/result_print.h"
 #include "fault/interpreter/interpreter.h"
 #include "fault/load_mix.h"
 #include "fault/result/known_failure.h"
@@ -351,22 +350,12 @@ static struct interruption check_interrupted_run(struct live_backend *live,
     return interruption;
 }
 
-/* A run that passes although it should fail gives EXIT_UNMET. So does a run in which a step other
- * than an expectation fails, such as starting a load. */
-int run_plan_exit_code(const struct run_config *config, const struct run_result *result)
-{
-    int code = interpreter_exit_code(result->end);
-    bool expectation_failed = result->step_kind == STEP_EXPECT;
-    if (code == config->expected_code && (code != EXIT_UNMET || expectation_failed)) return EXIT_OK;
-    return code == EXIT_OK ? EXIT_UNMET : code;
-}
-
 static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
     const struct run_result *result = &run->result;
     if (caveat_list_find(&result->caveats, CAVEAT_KNOWN_FAILURE) != NULL) return false;
     if (config->keeps == KEEPS_EVIDENCE) return run_result_has_failed(result);
-    return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
+    return config->keeps != KEEPS_NOTHING && result->end != PLAN_DONE;
 }
 
 /* A run in real time cannot be repeated, so a warning about a server needs the logs. */
@@ -452,6 +441,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     node_warnings_read(supervisor->cluster->node_files.warnings, has_failed, &run->result.caveats);
     node_warnings_read_counted(supervisor->cluster->node_files.warnings, &run->result.caveats);
     known_failure_judge(plan, &run->result); /* such a failure needs no files */
+    known_failure_judge_code(config->expected_code, &run->result);
 
     err = interruption.has_verdict
               ? keep_files(config, live, plan->seed, run)
@@ -574,33 +564,4 @@ void run_plan_print_own_files(const struct artifacts *artifacts, struct tap *tap
 {
     if (artifacts->own_files[0] != '\0')
         tap_comment(tap, "the nodes' own files: %s", artifacts->own_files);
-}
-
-err_t run_plan_and_print(const struct run_config *config, const char *path, const struct plan *plan,
-                         struct tap *tap, struct job_outcome *outcome)
-{
-    /* the steps of a plan that is expected to fail would contradict its test point */
-    struct tap steps = { 0 };
-    if (config->expected_code == EXIT_OK) steps = tap_subtest(tap, path);
-    err_t err = run_plan(config, path, plan, &steps, outcome);
-    if (err != ERR_OK) return err;
-    tap_plan(&steps);
-
-    const struct run_result *result = &outcome->result;
-    bool is_ok = run_plan_exit_code(config, result) == EXIT_OK;
-    tap_point(tap, is_ok, "%s", path);
-    tap_yaml_begin(tap);
-    result_print_fields(&(struct result_report){ plan, config->shared.bug, result,
-                                                 &outcome->artifacts, is_ok, &result->caveats },
-                        tap);
-    tap_yaml_end(tap);
-
-    result_print_limits(result, plan, tap);
-    result_print_caveats(&result->caveats, NULL, 0, tap);
-    result_print_logs(&outcome->artifacts, tap);
-    if (!is_ok && program_has(config->shared.program.kind, COUNTS_FROM_ZERO))
-        tap_comment(tap, COURSE_NUMBERS);
-    if (!is_ok && result->end != PLAN_DONE) result_print_failure("failed", result, tap);
-    result_print_recording(&outcome->artifacts, tap);
-    return ERR_OK;
 }

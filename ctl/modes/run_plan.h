@@ -24,7 +24,7 @@ struct run_config {
     /* Without a recording path, a recording is saved only if the plan fails. */
     struct shared_options shared;
     const struct sandbox *sandbox; /* for users' nodes, or NULL */
-    int expected_code;             /* a plan that demonstrates a bug is expected to fail */
+    int expected_code;             /* as in struct test */
     enum run_keeps keeps;
     bool checks_machine;          /* if a step fails, take a second to measure starvation */
     bool hides_stderr;            /* see struct cluster_config */
@@ -40,11 +40,6 @@ struct run_config {
  * run still checks its history, and keeps a folder if it was waiting for the cluster. */
 err_t run_plan(const struct run_config *config, const char *path, const struct plan *plan,
                struct tap *steps, struct job_outcome *outcome);
-/* Also print the result as the next test point of `tap`. */
-err_t run_plan_and_print(const struct run_config *config, const char *path, const struct plan *plan,
-                         struct tap *tap, struct job_outcome *outcome);
-/* Return EXIT_OK if the result is what config->expected_code asks for, or else its exit code. */
-int run_plan_exit_code(const struct run_config *config, const struct run_result *result);
 /* Name the folder with the nodes' own files, if there is one. */
 void run_plan_print_own_files(const struct artifacts *artifacts, struct tap *tap);
 

@@ -16,6 +16,7 @@ struct test {
     bool only_elects;   /* the program need not have a log, as in part A of the course */
     bool is_generated;  /* Ringside has chosen the lines of its plans, and not the user */
     bool may_skip;      /* as in struct plan_files */
+    int expected_code;  /* a lesson that demonstrates a bug passes by failing with this code */
     const char *lack;   /* why its jobs are skipped without a run, or NULL */
 };
 

@@ -60,9 +60,10 @@ static void print_fields(const struct test_point *point, const char *reason, str
     report_add_seeds(&out, point);
 
     bool is_known = summary_known_failure(point->summary, point->totals) != NULL;
-    if (is_known) tap_todo(tap, name, reason);
+    bool is_expected = report_has_expected_failure(point);
+    if (is_known && !is_expected) tap_todo(tap, name, reason);
     else tap_test(tap, verdict == TEST_PASSED, name);
-    report_fields(point, verdict == TEST_FAILED ? "" : reason, tap);
+    report_fields(point, verdict == TEST_FAILED || is_expected ? "" : reason, tap);
 }
 
 void printer_test(const struct test_point *point, struct tap *tap)

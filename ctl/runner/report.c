@@ -23,6 +23,12 @@ bool report_is_single_run(const struct test_point *point)
     return !point->summary->has_seeds && point->outcome != NULL;
 }
 
+bool report_has_expected_failure(const struct test_point *point)
+{
+    bool must_fail = point->test != NULL && point->test->expected_code != EXIT_OK;
+    return must_fail && summary_known_failure(point->summary, point->totals) != NULL;
+}
+
 /* ---- the first line ---- */
 
 void report_add_title(struct out *out, const struct test_point *point)
@@ -165,6 +171,7 @@ void report_fields(const struct test_point *point, const char *reason, struct ta
 {
     /* YAML allows each key once, and an inconclusive run has both a reason and its own failure */
     bool has_failure = report_is_single_run(point) && point->outcome->result.failure[0] != '\0';
+    bool is_expected = report_has_expected_failure(point);
     tap_yaml_begin(tap);
     tap_yaml_optional(tap, has_failure ? "reason" : "failure", reason);
     if (!report_is_single_run(point)) print_totals(point, tap);
@@ -173,6 +180,7 @@ void report_fields(const struct test_point *point, const char *reason, struct ta
                                                      .bug = point->options->shared.bug,
                                                      .result = &point->outcome->result,
                                                      .caveats = &point->totals->caveats,
+                                                     .is_expected = is_expected,
                                                      .artifacts = &point->outcome->artifacts },
                             tap);
     print_crash_points(&point->totals->crashes, tap);

@@ -21,6 +21,8 @@ struct test_point {
 };
 
 bool report_is_single_run(const struct test_point *point);
+/* Return true if the test has passed by failing with its `expected_code`. */
+bool report_has_expected_failure(const struct test_point *point);
 /* Append the title, and a comma if seeds follow. */
 void report_add_title(struct out *out, const struct test_point *point);
 /* Append the range of seeds, if there is one. */

@@ -463,16 +463,43 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files)
     return code;
 }
 
+static struct summary summarize_real_run(const struct test_options *options,
+                                         const struct test *test, const struct job_outcome *outcome)
+{
+    struct summary summary = test_options_summary(options, test, 1);
+    struct run_times *times = xcalloc(1, sizeof(*times));
+    summary.is_real_time = true;
+    summary_add_job(&summary, &(struct job){ .test = test, .times = times }, outcome, 0);
+    free(times);
+    return summary;
+}
+
+int suite_print_run(const struct suite *suite, const struct test *test,
+                    const struct job_outcome *outcome, struct tap *tap)
+{
+    const struct test_options *options = suite->options;
+    CHECK(!options->has_seeds);
+    struct suite_run run = { suite, test, summarize_real_run(options, test, outcome), .tap = *tap };
+    struct totals *totals = summary_hold_test(&run.summary, 0);
+    if (totals->failures.seed_count > 0) name_command(suite, test, &totals->failures);
+
+    struct test_point point = { test->name, &run.summary, totals, options, test, outcome };
+    printer_test(&point, &run.tap);
+    err_t err = explain_failures(&run, &point);
+    *tap = run.tap;
+
+    int code = MAX_OF(summary_exit_code(&run.summary, totals), err != ERR_OK ? EXIT_INPUT : 0);
+    summary_free(&run.summary);
+    return code;
+}
+
 int suite_judge_run(const char *subcommand, const struct test_options *options,
                     const struct test *test, const struct run_result *result, enum stop_reason stop)
 {
-    struct summary summary = test_options_summary(options, test, 1);
     struct job_outcome *outcome = xcalloc(1, sizeof(*outcome));
-    struct run_times *times = xcalloc(1, sizeof(*times));
-    summary.is_real_time = true;
-    summary.stop = stop;
     outcome->result = *result;
-    summary_add_job(&summary, &(struct job){ .test = test, .times = times }, outcome, 0);
+    struct summary summary = summarize_real_run(options, test, outcome);
+    summary.stop = stop;
 
     const struct failure_list *failures = &summary_test(&summary, 0)->failures;
     if (failures->distinct_count > 0) failure_list_set_steps(failures->distinct, &result->steps);
@@ -486,7 +513,6 @@ int suite_judge_run(const char *subcommand, const struct test_options *options,
 
     totals_delete(total);
     summary_free(&summary);
-    free(times);
     free(outcome);
     return code;
 }

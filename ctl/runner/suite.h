@@ -70,6 +70,10 @@ int suite_run_plans(struct suite *suite, const struct plan_files *files);
 int suite_run(struct suite *suite, struct test *tests, size_t count);
 int suite_merge(const struct test_options *options, char *const *paths, size_t count);
 
+/* Print a single run in real time, which the caller has made, as the next test point of `tap`.
+ * Return its exit code. */
+int suite_print_run(const struct suite *suite, const struct test *test,
+                    const struct job_outcome *outcome, struct tap *tap);
 /* Judge a single run in real time that its subcommand has printed itself, as `up` and `check` do.
  * Write the file of --json, and return the exit code. `test` has a name and one job. `stop` is
  * STOP_ERROR if Ringside itself has had an error, or else STOP_NONE. */

@@ -1,6 +1,8 @@
 /* fault/result/known_failure.c - turns an expected failure, or its absence, into a caveat. */
 #include "fault/result/known_failure.h"
 
+#include "base/exit_code.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -35,14 +37,19 @@ bool known_failure_describe_other(struct out *out, const struct plan *plan,
     return has_any;
 }
 
+static void add_known_failure(const char *key, struct run_result *result)
+{
+    caveat_add_formatted(&result->caveats, CAVEAT_KNOWN_FAILURE, key, "known failure %s: %.*s",
+                         result->id.text, (int)strcspn(result->failure, "\n"), result->failure);
+}
+
 static void judge_line(const struct step *step, struct run_result *result)
 {
     char line[16];
     snprintf(line, sizeof(line), "%u", step->line);
 
     if (names_failure(step, result)) {
-        caveat_add_formatted(&result->caveats, CAVEAT_KNOWN_FAILURE, line, "known failure %s: %.*s",
-                             result->id.text, (int)strcspn(result->failure, "\n"), result->failure);
+        add_known_failure(line, result);
         return;
     }
 
@@ -63,4 +70,16 @@ void known_failure_judge(const struct plan *plan, struct run_result *result)
 
     for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++)
         if (step->kind == STEP_KNOWN_FAILURE) judge_line(step, result);
+}
+
+void known_failure_judge_code(int expected_code, struct run_result *result)
+{
+    if (expected_code == EXIT_OK || result->end == PLAN_RUNNING) return;
+
+    int code = interpreter_exit_code(result->end);
+    bool is_failed_command = code == EXIT_UNMET && result->step_kind != STEP_EXPECT;
+    if (code == EXIT_OK)
+        caveat_add(&result->caveats, CAVEAT_MISSING_FAILURE, NULL,
+                   "the lesson's bug had no effect");
+    else if (code == expected_code && !is_failed_command) add_known_failure(NULL, result);
 }

@@ -18,5 +18,7 @@ bool known_failure_describe_other(struct out *out, const struct plan *plan,
 /* Add the caveats to a finished run. After a known failure, it counts as passed.
  * A second call changes nothing. */
 void known_failure_judge(const struct plan *plan, struct run_result *result);
+/* The same for a lesson, which expects only an exit code. EXIT_OK changes nothing. */
+void known_failure_judge_code(int expected_code, struct run_result *result);
 
 #endif

@@ -134,16 +134,6 @@ void run_result_count_operations(struct run_result *result, const struct history
     free(rest.operations);
 }
 
-bool run_result_passes(const struct run_result *result)
-{
-    const struct attempt_list *list = &result->attempts;
-    for (const struct attempts *item = list->items; item < list->items + list->count; item++)
-        if (attempts_are_in_vain(item) && !item->is_request) return false;
-
-    const struct caveat *worst = caveat_list_worst(&result->caveats);
-    return result->end == PLAN_DONE && (worst == NULL || worst->consequence == CONSEQUENCE_WARNING);
-}
-
 bool run_result_ignore(struct run_result *result, struct ignore_list *ignored,
                        const struct violation *violation, struct failure_id id, bool is_early)
 {

@@ -120,10 +120,6 @@ static inline bool run_result_has_failed(const struct run_result *result)
            caveat_list_find(&result->caveats, CAVEAT_KNOWN_FAILURE) == NULL;
 }
 
-/* Return true if a test would pass with only this run. It must have had a `struct tap`, or lines
- * without an effect are not known. */
-bool run_result_passes(const struct run_result *result);
-
 static inline bool run_result_knows_leaderless(const struct run_result *result)
 {
     return result->is_leaderless_inferred || coverage_has(result->coverage, STATE_BIT(ROLE));

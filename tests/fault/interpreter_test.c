@@ -330,7 +330,7 @@ static void undecided_history_is_not_a_failure(void **state)
     /* the expectation is neither met nor unmet */
     assert_int_equal(played.end, PLAN_DONE);
     assert_non_null(caveat_list_find(&played.caveats, CAVEAT_UNDECIDED_HISTORY));
-    assert_false(run_result_passes(&played));
+    assert_true(caveat_list_worst(&played.caveats)->consequence > CONSEQUENCE_WARNING);
 }
 
 static void history_without_replies_does_not_meet_an_expectation(void **state)

@@ -11,6 +11,18 @@
 
 enum { CORRECT_RUNS = 20 }; /* of Ringside's Raft, to show that a plan allows progress */
 
+/* Return true if the run has met its plan, and no caveat casts doubt on that. This is no verdict: a
+ * run without a `struct tap` does not know its lines without an effect. */
+static bool has_met_plan(const struct run_result *result)
+{
+    const struct attempt_list *list = &result->attempts;
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++)
+        if (attempts_are_in_vain(item) && !item->is_request) return false;
+
+    const struct caveat *worst = caveat_list_worst(&result->caveats);
+    return result->end == PLAN_DONE && (worst == NULL || worst->consequence == CONSEQUENCE_WARNING);
+}
+
 bool fairness_correct_raft_passes(const struct fairness *fairness, const struct plan *plan,
                                   int seeds)
 {
@@ -28,7 +40,7 @@ bool fairness_correct_raft_passes(const struct fairness *fairness, const struct 
 
         struct run_result outcome;
         runner_run(fairness->correct, &copy, NULL, &outcome);
-        has_passed = run_result_passes(&outcome);
+        has_passed = has_met_plan(&outcome);
     }
 
     plan_free(&translated);

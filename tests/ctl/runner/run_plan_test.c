@@ -1,6 +1,6 @@
 /* tests/ctl/runner/run_plan_test.c - `ringside run` with one small plan per test: exit code and
  * output. */
-#include "ctl/modes/run_plan.h"
+#include "ctl/modes/real_mode.h"
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/result.h"
@@ -164,26 +164,50 @@ static void plan_gives_the_expected_result(void **state)
     assert_int_equal(sandbox_teardown_failed(state), 0);
 }
 
-/* A lesson that demonstrates a bug is expected to fail, but a failed command is not the expected
- * failure. */
-static void failed_command_is_not_the_expected_failure(void **state)
+static int code_of_lesson(const char *text, int expected_code)
 {
-    static const char text[] = "cluster 1\nwait leader\nkill 1\nkill 1\n";
-    const struct run_config config = { .expected_code = EXIT_UNMET };
+    const struct run_config config = { .expected_code = expected_code };
+    struct tap tap = { .file = tmpfile() };
+    int code = -1;
     struct parse_error error;
     struct plan plan;
     struct job_outcome outcome;
-    UNUSED(state);
     assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
-    assert_int_equal(run_plan(&config, "a plan", &plan, &(struct tap){ 0 }, &outcome), ERR_OK);
-    assert_int_equal(run_plan_exit_code(&config, &outcome.result), EXIT_UNMET);
+    assert_int_equal(real_mode_run_point(&config, "a plan", &plan, &tap, &outcome, &code), ERR_OK);
     plan_free(&plan);
+    fclose(tap.file);
+    return code;
+}
+
+static void failed_command_is_not_the_expected_failure(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(code_of_lesson("cluster 1\nwait leader\nkill 1\nkill 1\n", EXIT_UNMET),
+                     EXIT_UNMET);
+}
+
+static void lesson_passes_only_with_its_failure(void **state)
+{
+    UNUSED(state);
+    static const char unmet[] = "cluster 1\nput x 1\nexpect value x 2 within 100ms\n";
+    assert_int_equal(code_of_lesson(unmet, EXIT_UNMET), EXIT_OK);
+    assert_int_equal(code_of_lesson(unmet, EXIT_UNSAFE), EXIT_UNMET);
+    assert_int_equal(code_of_lesson("cluster 1\nput x 1\n", EXIT_UNMET), EXIT_UNMET);
+}
+
+/* `run` fails such a plan too. */
+static void lesson_fails_if_a_line_has_no_effect(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(code_of_lesson("cluster 3\nput x 1\nkill candidate\n", EXIT_OK), EXIT_UNMET);
 }
 
 int main(void)
 {
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX_FAILED(failed_command_is_not_the_expected_failure));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(lesson_passes_only_with_its_failure));
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(lesson_fails_if_a_line_has_no_effect));
     for (size_t i = 0; i < COUNT(plan_rows); i++)
         group_add(plan_rows[i].name, plan_gives_the_expected_result,
                   (void *)(uintptr_t)&plan_rows[i]);
