@@ -129,11 +129,15 @@ static bool lacks_timeout(struct coverage coverage)
 
 /* ---- the dialect ---- */
 
-/* Return a time that is long enough for an election timeout. A measurement has few samples. */
+/* Return a time that is long enough for a start and an election. A measurement has few samples. */
 static uint32_t calm_unit_ms(struct virtual_nodes *nodes)
 {
+    enum { SHORTEST_MS = 800, UNMEASURED_MS = 4000 };
+    uint64_t wait_ms = election_meter_longest_wait_ns(&timing.meter) / NS_PER_MS;
+    uint32_t usual_ms = (uint32_t)MIN_OF(MAX_OF(3 * wait_ms, SHORTEST_MS), UNMEASURED_MS);
+
     uint32_t measured_ms = virtual_nodes_dialect(nodes)->election_ms;
-    return MAX_OF(MAX_OF(virtual_nodes_traits(nodes)->election_ms, measured_ms * 3 / 2), 4000u);
+    return MAX_OF(MAX_OF(virtual_nodes_traits(nodes)->election_ms, measured_ms * 3 / 2), usual_ms);
 }
 
 /* Some nodes fail a request that comes before their first leader, so the plan begins with a wait.
@@ -189,6 +193,7 @@ struct node_traits runner_probe(struct virtual_nodes *nodes)
     uint32_t peers = USUAL_PEERS;
     struct run_result result;
     *virtual_nodes_dialect(nodes) = (struct rpc_dialect){ 0 };
+    timing = (struct timing){ 0 }; /* `grade` probes one program after another */
     struct node_traits traits = probe_cluster(nodes, peers, &result);
     if (result.end != PLAN_UNSAFE && lacks_timeout(result.coverage)) measure_timeout(nodes);
 

@@ -40,12 +40,24 @@ bool election_meter_is_done(const struct election_meter *meter, uint32_t nodes, 
     return timed == nodes || (has_waited && now_ns > 4 * meter->latest_first_ns);
 }
 
-uint32_t election_meter_result_ms(const struct election_meter *meter)
+static uint64_t longest_retry_ns(const struct election_meter *meter)
 {
-    enum { STEP_MS = 100 };
     uint64_t longest_ns = 0;
     for (uint32_t id = 1; id <= PEER_MAX; id++)
         longest_ns = MAX_OF(longest_ns, meter->nodes[id].retry_ns);
+    return longest_ns;
+}
+
+uint64_t election_meter_longest_wait_ns(const struct election_meter *meter)
+{
+    uint64_t retry_ns = longest_retry_ns(meter);
+    return retry_ns > INSTANT_NS ? MAX_OF(retry_ns, meter->latest_first_ns) : TIME_NEVER;
+}
+
+uint32_t election_meter_result_ms(const struct election_meter *meter)
+{
+    enum { STEP_MS = 100 };
+    uint64_t longest_ns = longest_retry_ns(meter);
     if (meter->latest_first_ns > INSTANT_NS)
         longest_ns = MIN_OF(longest_ns, meter->latest_first_ns);
 

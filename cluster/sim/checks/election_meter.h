@@ -27,6 +27,9 @@ struct election_meter { /* starts zeroed */
 void election_meter_add(void *context, const struct packet *packet, bool is_read);
 /* Return true if a longer run is unlikely to change the result. */
 bool election_meter_is_done(const struct election_meter *meter, uint32_t nodes, uint64_t now_ns);
+/* Return the longest time that a node has waited before one of its two requests, or TIME_NEVER if
+ * no node has asked twice. */
+uint64_t election_meter_longest_wait_ns(const struct election_meter *meter);
 /* Return the longest timeout in steps of 100 ms, up to ELECTION_MS_MAX. Return 0 if no node has
  * asked for votes, or if plans for USUAL_ELECTION_MS suit that timeout. */
 uint32_t election_meter_result_ms(const struct election_meter *meter);
