@@ -19,6 +19,88 @@ static const char *letters_of(const char *name, char letters[NAME_SIZE])
     return letters;
 }
 
+/* ---- the meanings of names ---- */
+
+#define SENDER_NAMES "@(src|source|from|origin|sender|leader|candidate|voter|node)?(id)"
+
+enum field : uint8_t {
+    FIELD_TERM,
+    FIELD_PREV_INDEX,
+    FIELD_PREV_TERM,
+    FIELD_LAST_INDEX,
+    FIELD_LAST_TERM,
+    FIELD_COMMIT,
+    FIELD_ENTRIES,
+    FIELD_GRANTED,
+    FIELD_SUCCESS,
+    FIELD_MATCH,
+    FIELD_ID,
+    FIELD_REPLY_TO,
+    FIELD_TYPE,
+    FIELD_PRE_VOTE,
+    FIELD_SNAPSHOT,
+    FIELD_SENDER,
+    FIELD_HARMLESS,
+    FIELD_UNKNOWN
+};
+
+struct meaning {
+    enum field field;
+    bool excludes_entry_term; /* the member is certainly not the term of an entry */
+};
+
+static struct meaning match_name(const char *name)
+{
+    static const char no_entry_term[] =
+        "@(type|term|msgid|inreplyto|ringside@(kind|summary)|*index)";
+    static const char *const patterns[FIELD_UNKNOWN] = {
+        [FIELD_TERM] = "@(?(?)term|currentterm)",
+        [FIELD_PREV_INDEX] = "@(prev?(ious)?(log)@(index|idx)|?(?)prefixlen?(gth))",
+        [FIELD_PREV_TERM] = "@(prev?(ious)?(log)term|?(?)prefixterm)",
+        [FIELD_LAST_INDEX] = "@(last?(log)@(index|idx)|?(?)loglength)",
+        [FIELD_LAST_TERM] = "@(?(?)last?(log)term|?(?)logterm)",
+        [FIELD_COMMIT] = "@(?(leader)commit?(index)|?(?)commitlength)",
+        [FIELD_ENTRIES] = "@(?(log)entries|?(?)suffix)",
+        [FIELD_GRANTED] = "?(?)?(vote)granted",
+        [FIELD_SUCCESS] = "?(?)success",
+        [FIELD_MATCH] = "@(match?(ed)?(index)|?(?)ack)",
+        [FIELD_ID] = "msgid",
+        [FIELD_REPLY_TO] = "inreplyto",
+        [FIELD_TYPE] = "type",
+        [FIELD_PRE_VOTE] = "?(is)prevote",
+        [FIELD_SNAPSHOT] = "*@(snapshot|lastincluded)*",
+        [FIELD_SENDER] = SENDER_NAMES,
+        [FIELD_HARMLESS] = "@(ringside*|@(dest|to|recipient|follower|?)?(id))",
+    };
+
+    char letters[NAME_SIZE];
+    letters_of(name, letters);
+    enum field field = 0;
+    while (field < FIELD_UNKNOWN && fnmatch(patterns[field], letters, FNM_EXTMATCH) != 0) field++;
+    return (struct meaning){ field, fnmatch(no_entry_term, letters, FNM_EXTMATCH) == 0 };
+}
+
+/* The patterns would cost more than the rest of a message, so remember their results. */
+static struct meaning meaning_of(const char *name)
+{
+    static struct known_name {
+        uint64_t hash;
+        struct meaning meaning;
+    } known[1024];
+
+    uint64_t hash = XXH3_64bits(name, strlen(name));
+    struct known_name *entry = &known[hash % COUNT(known)];
+    if (entry->hash != hash) *entry = (struct known_name){ hash, match_name(name) };
+    return entry->meaning;
+}
+
+static enum field field_of(const char *name)
+{
+    return meaning_of(name).field;
+}
+
+/* ---- the RPC ---- */
+
 /* Return the member whose name has these letters, or NULL. */
 static const json_t *find_member(json_t *body, const char *wanted)
 {
@@ -83,6 +165,16 @@ static bool read_vote_reply(json_t *body, const char *type, struct node_rpc *rpc
            (strstr(type, "vote") != NULL && read_result(body, "granted", rpc));
 }
 
+/* Return the number in a name such as "n3", or -1 if the value is no such name. */
+static int64_t node_named(const json_t *value)
+{
+    const char *name = json_string_value(value);
+    if (name == NULL || name[0] != 'n') return -1;
+
+    size_t digits = strspn(name + 1, "0123456789");
+    return digits > 0 && name[1 + digits] == '\0' ? strtoll(name + 1, NULL, 10) : -1;
+}
+
 /* Return true if `value` could be a term up to `newest`, or contain one, as encoded bytes can. */
 static bool may_hold_term(const json_t *value, json_int_t newest)
 {
@@ -90,21 +182,19 @@ static bool may_hold_term(const json_t *value, json_int_t newest)
         return json_integer_value(value) >= 1 && json_integer_value(value) <= newest;
 
     bool is_text = json_string_length(value) > 0;
-    bool is_node = is_text && fnmatch("n+([0-9])", json_string_value(value), FNM_EXTMATCH) == 0;
+    bool is_node = node_named(value) >= 0;
     return (is_text && !is_node) || json_array_size(value) > 0 || json_object_size(value) > 0;
 }
 
 /* Return true if a member whose meaning is unknown could hold the term of an entry. */
 static bool may_name_entry_term(json_t *body)
 {
-    static const char known[] = "@(type|term|msgid|inreplyto|ringside@(kind|summary)|*index)";
     if (!json_is_object(body)) return true;
 
     json_int_t term = (json_int_t)rpc_fields_term(body);
-    char letters[NAME_SIZE];
     for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at))
         if (may_hold_term(json_object_iter_value(at), term) &&
-            fnmatch(known, letters_of(json_object_iter_key(at), letters), FNM_EXTMATCH) != 0)
+            !meaning_of(json_object_iter_key(at)).excludes_entry_term)
             return true;
     return false;
 }
@@ -231,16 +321,6 @@ struct node_rpc rpc_fields_read(json_t *body, rpc_set stated)
 
 /* ---- origins ---- */
 
-#define SENDER_NAMES "@(src|source|from|origin|sender|leader|candidate|voter|node)?(id)"
-
-/* Return the number in a name such as "n3", or -1 if the value is no such name. */
-static int64_t node_named(const json_t *value)
-{
-    const char *name = json_string_value(value);
-    if (name == NULL || fnmatch("n+([0-9])", name, FNM_EXTMATCH) != 0) return -1;
-    return strtoll(name + 1, NULL, 10);
-}
-
 static bool names_other_node(const json_t *value, uint32_t self)
 {
     int64_t id = node_named(value);
@@ -272,87 +352,22 @@ enum rpc_origin rpc_fields_origin(json_t *line, uint32_t self, const struct node
 
     for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
         const json_t *value = json_object_iter_value(at);
-        letters_of(json_object_iter_key(at), letters);
+        const char *name = json_object_iter_key(at);
+        is_usual = is_usual && is_usual_in_vote(letters_of(name, letters), value);
+        if (field_of(name) != FIELD_SENDER) continue;
 
         /* a reply may repeat the name of the peer that it answers */
-        bool names_receiver =
-            is_reply && fnmatch("@(leader|candidate)*", letters, FNM_EXTMATCH) == 0;
-        bool names_sender = !names_receiver && fnmatch(SENDER_NAMES, letters, FNM_EXTMATCH) == 0;
-        if (names_sender && names_other_node(value, self)) return ORIGIN_OTHER;
+        letters_of(name, letters);
+        if (is_reply && fnmatch("@(leader|candidate)*", letters, FNM_EXTMATCH) == 0) continue;
+        if (names_other_node(value, self)) return ORIGIN_OTHER;
 
-        is_usual = is_usual && is_usual_in_vote(letters, value);
-        claims_to_lead |=
-            names_sender && fnmatch("leader*", letters, 0) == 0 && node_named(value) == self;
+        claims_to_lead |= fnmatch("leader*", letters, 0) == 0 && node_named(value) == self;
     }
     return is_usual || (claims_to_lead && rpc->kind == MESSAGE_APPEND_REQUEST) ? ORIGIN_OWN
                                                                                : ORIGIN_OWN_VARIANT;
 }
 
 /* ---- the facts for rules ---- */
-
-enum field : uint8_t {
-    FIELD_TERM,
-    FIELD_PREV_INDEX,
-    FIELD_PREV_TERM,
-    FIELD_LAST_INDEX,
-    FIELD_LAST_TERM,
-    FIELD_COMMIT,
-    FIELD_ENTRIES,
-    FIELD_GRANTED,
-    FIELD_SUCCESS,
-    FIELD_MATCH,
-    FIELD_ID,
-    FIELD_REPLY_TO,
-    FIELD_TYPE,
-    FIELD_PRE_VOTE,
-    FIELD_SNAPSHOT,
-    FIELD_SENDER,
-    FIELD_HARMLESS,
-    FIELD_UNKNOWN
-};
-
-static enum field match_field(const char *name)
-{
-    static const char *const patterns[FIELD_UNKNOWN] = {
-        [FIELD_TERM] = "@(?(?)term|currentterm)",
-        [FIELD_PREV_INDEX] = "@(prev?(ious)?(log)@(index|idx)|?(?)prefixlen?(gth))",
-        [FIELD_PREV_TERM] = "@(prev?(ious)?(log)term|?(?)prefixterm)",
-        [FIELD_LAST_INDEX] = "@(last?(log)@(index|idx)|?(?)loglength)",
-        [FIELD_LAST_TERM] = "@(?(?)last?(log)term|?(?)logterm)",
-        [FIELD_COMMIT] = "@(?(leader)commit?(index)|?(?)commitlength)",
-        [FIELD_ENTRIES] = "@(?(log)entries|?(?)suffix)",
-        [FIELD_GRANTED] = "?(?)?(vote)granted",
-        [FIELD_SUCCESS] = "?(?)success",
-        [FIELD_MATCH] = "@(match?(ed)?(index)|?(?)ack)",
-        [FIELD_ID] = "msgid",
-        [FIELD_REPLY_TO] = "inreplyto",
-        [FIELD_TYPE] = "type",
-        [FIELD_PRE_VOTE] = "?(is)prevote",
-        [FIELD_SNAPSHOT] = "*@(snapshot|lastincluded)*",
-        [FIELD_SENDER] = SENDER_NAMES,
-        [FIELD_HARMLESS] = "@(ringside*|@(dest|to|recipient|follower|?)?(id))",
-    };
-
-    char letters[NAME_SIZE];
-    letters_of(name, letters);
-    enum field field = 0;
-    while (field < FIELD_UNKNOWN && fnmatch(patterns[field], letters, FNM_EXTMATCH) != 0) field++;
-    return field;
-}
-
-/* The patterns would cost more than the rest of a message, so remember their results. */
-static enum field field_of(const char *name)
-{
-    static struct known_name {
-        uint64_t hash;
-        enum field field;
-    } known[1024];
-
-    uint64_t hash = XXH3_64bits(name, strlen(name));
-    struct known_name *entry = &known[hash % COUNT(known)];
-    if (entry->hash != hash) *entry = (struct known_name){ hash, match_field(name) };
-    return entry->field;
-}
 
 /* Return true if a value is more than numbers and short words, so it could hold another RPC. */
 static bool is_large(json_t *value)
