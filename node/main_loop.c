@@ -19,6 +19,9 @@
 
 /* a busy peer publishes its state at this interval, and always before it sleeps */
 static const uint64_t PUBLISH_NS = NS_PER_MS;
+/* Without a sync, several small batches let the client, the leader and the followers work at the
+ * same time. Each batch costs a message to every follower, so its size grows with the cluster. */
+enum { UNSYNCED_PACKETS_PER_PROCESS = 64 };
 
 struct main_loop {
     const struct main_loop_config *config;
@@ -287,6 +290,7 @@ static err_t main_loop_open(struct main_loop *loop)
     disk.write_state = loop;
     struct net net = ring_net_interface(loop->net);
     struct peer_config peer = config->peer;
+    if (!store.durable) peer.turn_packets = UNSYNCED_PACKETS_PER_PROCESS * (peer.raft.slots + 1);
     peer.on_damage = (struct damage_handler){ stop_for_damage, loop };
     err = snapshot_store_open(&store, wake_peer, loop, &peer.snapshots);
     if (err != ERR_OK) return err;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SPARE_RUNS = WIRE_ENTRIES_MAX + 1, STEPS_PER_TURN = 4096, PENDING_INITIAL_CAPACITY = 64 };
+enum { SPARE_RUNS = WIRE_ENTRIES_MAX + 1, PACKETS_PER_TURN = 4096, PENDING_INITIAL_CAPACITY = 64 };
 static const uint64_t CACHE_BYTES = 4u << 20;
 /* Maximum number of bytes to receive in a turn. Writing them to a slow disk must not take longer
  * than an election timeout, because a leader sends no heartbeats in the meantime. */
@@ -117,7 +117,7 @@ static bool process_packets(struct peer *peer, struct input *input)
 {
     struct packet packet;
     uint64_t bytes = 0;
-    for (int steps = 0; steps < STEPS_PER_TURN && bytes < BYTES_PER_TURN; steps++) {
+    for (uint32_t count = 0; count < peer->config.turn_packets && bytes < BYTES_PER_TURN; count++) {
         if (!update_has_room(&peer->update)) return true;
         reserve_term_runs(&peer->raft.log);
         if (!peer->net.receive(peer->net.state, &packet)) return false;
@@ -592,6 +592,7 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     memset(peer, 0, sizeof(*peer));
     peer->config = *config;
     if (config->turn_rules == NULL) peer->config.turn_rules = &turn_rules_raft;
+    if (config->turn_packets == 0) peer->config.turn_packets = PACKETS_PER_TURN;
     if (config->cache_bytes == 0) peer->config.cache_bytes = CACHE_BYTES;
     peer->disk = *disk;
     peer->net = *net;

@@ -99,6 +99,7 @@ struct peer_config {
     struct damage_handler on_damage;     /* stops the peer (U5) */
     /* size of the cache for applied entries, which slow followers may need; 0 selects 4 MiB */
     uint64_t cache_bytes;
+    uint32_t turn_packets; /* the most that one turn receives; 0 selects 4096 */
     /* The storage for snapshots. If `snapshots.state` is NULL, the log is never compacted. */
     struct snapshots snapshots;
     /* take a snapshot after applying this many bytes of entries; 0 means 64 MiB, or half the size

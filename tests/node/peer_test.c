@@ -280,6 +280,21 @@ static void leader_sends_appends_before_its_own_write(void **state)
     teardown(world);
 }
 
+static void requests_beyond_the_limit_wait_for_the_next_turn(void **state)
+{
+    UNUSED(state);
+    struct world *world = setup();
+    elect(world);
+    world->peer.config.turn_packets = 2;
+    for (uint64_t sequence = 1; sequence <= 3; sequence++) request_arrives(world, sequence);
+
+    assert_int_equal(turn(world, 503, "aD"), 0); /* the next turn is due at once */
+    assert_int_equal(world->found.last_index, 2);
+    turn(world, 504, "aD");
+    assert_int_equal(world->found.last_index, 3);
+    teardown(world);
+}
+
 static void peer_sends_nothing_after_a_failed_commit(void **state)
 {
     UNUSED(state);
@@ -461,6 +476,7 @@ int main(void)
         cmocka_unit_test(vote_is_sent_after_it_is_stored),
         cmocka_unit_test(acknowledgment_is_sent_after_the_entries_are_stored),
         cmocka_unit_test(leader_sends_appends_before_its_own_write),
+        cmocka_unit_test(requests_beyond_the_limit_wait_for_the_next_turn),
         cmocka_unit_test(peer_sends_nothing_after_a_failed_commit),
         cmocka_unit_test(deposed_leader_replies_to_its_clients),
         cmocka_unit_test(deposed_leader_with_a_full_disk_replies_later),
