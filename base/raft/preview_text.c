@@ -11,6 +11,9 @@
 /* Return the length of the first character, or 0 if it needs an escape. */
 static size_t plain_length(const uint8_t *bytes, size_t count, bool is_text)
 {
+    bool is_usual = bytes[0] >= ' ' && bytes[0] <= '~' && bytes[0] != '\\';
+    if (is_usual) return 1; /* each peer prints many values in every preview */
+
     bool has_digits = count >= 4 && isxdigit(bytes[2]) && isxdigit(bytes[3]);
     bool looks_like_escape = has_digits && memcmp(bytes, "\\x", 2) == 0;
     if (!is_text && looks_like_escape) return 0;
