@@ -65,8 +65,9 @@ static const struct row {
       { "sim", FLAWED "commits-alone", "--no-shrink" },
       EXIT_UNSAFE,
       "\nnot ok 1 - " },
+    /* without a write, which a busy machine could make the client send twice */
     { "a failure in real time",
-      "cluster 1\nput x 1\nexpect value x 2\n",
+      "cluster 1\nwait leader\nexpect value x 2\n",
       { "run" },
       EXIT_UNMET,
       "\nnot ok 1 - " },
