@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <utlist.h>
 
-enum { GOOD_ODDS = 2, REQUEST_ODDS = 12, FIRST_VISITS = 3 };
+enum { GOOD_ODDS = 2, REQUEST_ODDS = 12, FIRST_VISITS = 3, HELD_LOCKS_MAX = 64 };
 
 /* The visits to one kind of place after one type of input. */
 static struct visits {
@@ -25,14 +25,21 @@ struct holdup {
     uint32_t stop;
     int64_t begun_ns, length_ns;
     const void *wanted; /* the lock at whose release it goes on, or NULL */
-    int64_t paid_ns;    /* when the thread's holdups so far are within their share of the time */
+    uint64_t thread;
+    int64_t paid_ns; /* when the thread's holdups so far are within their share of the time */
 };
 static PER_THREAD struct holdup own;
 static struct holdup *waiting;
 
+/* Addresses differ between runs, because they depend on when threads have really ended. So a lock's
+ * address is only compared, and a thread has a number, which is never reused. */
 struct lock_use {
-    struct holdup *acquirer, *releaser; /* the last ones, which may have exited */
+    const void *lock;
+    uint64_t thread;
 };
+static struct lock_use held[HELD_LOCKS_MAX]; /* the oldest is first, and is dropped if need be */
+static size_t held_count;
+static struct lock_use last_unlock; /* of a mutex */
 
 /* Another thread would really block on these locks. */
 static int real_locks;
@@ -44,12 +51,41 @@ static void announce(enum notice_kind kind, enum stop_place place, uint32_t stop
     scheduler_ask((struct channel_notice){ kind, .place = place, .stop = stop, .moves = moves });
 }
 
-/* Two locks may share a result. Their offsets in a page are the same in every run, even if the
- * system randomizes addresses. */
-static struct lock_use *use_of(const void *lock)
+/* ---- the holders of locks ---- */
+
+static uint64_t own_number(void)
 {
-    static struct lock_use uses[4096 / sizeof(void *)];
-    return &uses[(uintptr_t)lock / sizeof(void *) % COUNT(uses)];
+    static uint64_t threads;
+    if (own.thread == 0) own.thread = ++threads;
+    return own.thread;
+}
+
+static struct lock_use *find_held(const void *lock)
+{
+    for (size_t i = held_count; i-- > 0;)
+        if (held[i].lock == lock) return &held[i];
+    return NULL;
+}
+
+static void forget_held(struct lock_use *use)
+{
+    if (use == NULL) return;
+
+    held_count--;
+    for (; use < held + held_count; use++) use[0] = use[1];
+}
+
+void overlap_note_acquired(const void *lock)
+{
+    forget_held(find_held(lock));
+    if (held_count == COUNT(held)) forget_held(held);
+    held[held_count++] = (struct lock_use){ lock, own_number() };
+}
+
+static void note_released(enum stop_place place, const void *lock)
+{
+    forget_held(find_held(lock));
+    if (place == PLACE_UNLOCK) last_unlock = (struct lock_use){ lock, own_number() };
 }
 
 /* ---- holdups ---- */
@@ -119,19 +155,20 @@ static bool can_race_at(enum stop_place place)
     return place == PLACE_INPUT || !scheduler_is_alone();
 }
 
-static bool is_waiting(const struct holdup *holdup)
+static struct holdup *find_waiting(uint64_t thread)
 {
-    const struct holdup *found = waiting;
-    while (found != NULL && found != holdup) found = found->next;
-    return found != NULL;
+    struct holdup *found;
+    LL_SEARCH_SCALAR(waiting, found, thread, thread);
+    return found;
 }
 
 bool overlap_may_hold_up(enum stop_place place, const void *lock)
 {
     if (!scheduler_has_turn()) return false;
-    if (lock != NULL) use_of(lock)->releaser = &own;
+    if (lock != NULL) note_released(place, lock);
 
-    if (real_locks > 0 || is_waiting(&own)) return false; /* a signal handler can get here */
+    bool is_held_up = find_waiting(own_number()) != NULL; /* a signal handler can get here */
+    if (real_locks > 0 || is_held_up) return false;
 
     if (own.wanted != NULL && own_end_ns(2 * own.length_ns) > scheduler_now_ns()) {
         if (lock != own.wanted) return false;
@@ -144,7 +181,11 @@ bool overlap_may_hold_up(enum stop_place place, const void *lock)
     const struct channel_holdup offer = scheduler_grant()->holdup;
     if (!can_race_at(place) || !is_due(place, &offer)) return false;
 
-    own = (struct holdup){ NULL, ++stops, scheduler_now_ns(), offer.length_ns,
+    own = (struct holdup){ NULL,
+                           ++stops,
+                           scheduler_now_ns(),
+                           offer.length_ns,
+                           .thread = own.thread,
                            .paid_ns = own.paid_ns };
     announce(NOTICE_STOP, place, own.stop, false);
     if (offer.stops_all) {
@@ -155,22 +196,19 @@ bool overlap_may_hold_up(enum stop_place place, const void *lock)
     return true;
 }
 
-static void move_holdup(struct holdup *holder, const void *lock)
+static void move_holdup(struct lock_use use)
 {
-    if (!is_waiting(holder)) return;
+    struct holdup *holder = find_waiting(use.thread);
+    if (holder == NULL) return;
 
-    holder->wanted = lock;
+    holder->wanted = use.lock;
     scheduler_wake(&scheduler_grant()->holdup_max_ns, INT_MAX);
-}
-
-void overlap_note_acquired(const void *lock)
-{
-    use_of(lock)->acquirer = &own;
 }
 
 void overlap_note_wanted(const void *lock)
 {
-    move_holdup(use_of(lock)->acquirer, lock);
+    const struct lock_use *use = find_held(lock);
+    if (use != NULL) move_holdup(*use);
 }
 
 /* Python's global lock is a flag, which a mutex guards. After a thread has waited 5 ms for it, its
@@ -179,7 +217,7 @@ void overlap_note_timeout(const void *mutex, int64_t duration_ns)
 {
     bool is_like_python =
         duration_ns > 4 * (int64_t)NS_PER_MS && duration_ns <= 5 * (int64_t)NS_PER_MS;
-    if (is_like_python) move_holdup(use_of(mutex)->releaser, mutex);
+    if (is_like_python && last_unlock.lock == mutex) move_holdup(last_unlock);
 }
 
 void overlap_fetch_input(void)

@@ -2,7 +2,7 @@
  * overlap. tests/ctl/terminal/holdups.md has the words of a verdict. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
-#include "tests/harness/sandbox.h"
+#include "tests/harness/result.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/sizes.h"
 #include "tests/harness/skip.h"
@@ -123,6 +123,21 @@ static void no_thread_stops_with_a_real_lock(void **state)
     }
 }
 
+/* Where malloc puts a lock depends on when other threads have really ended. */
+static void addresses_of_locks_do_not_change_a_run(void **state)
+{
+    UNUSED(state);
+    static const char *const styles[] = { "near", "page" };
+    char hashes[COUNT(styles)][32];
+    for (size_t i = 0; i < COUNT(styles); i++) {
+        const char *node = compile("register.c", styles[i]);
+        const char *plan = sandbox_file("test.plan", "cluster 1\n" LOAD "wait 1s\n");
+        assert_code(RUN_WITH_RESULT("sim", "--node", node, "--seeds", "1..3", plan), EXIT_OK);
+        snprintf(hashes[i], sizeof(hashes[i]), "%s", result_text("hash"));
+    }
+    assert_string_equal(hashes[0], hashes[1]);
+}
+
 /* The leader reports its match index and its next index in two lines. */
 static void half_of_a_change_is_not_judged(void **state)
 {
@@ -167,6 +182,7 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(go_has_the_same_results),
         IN_SANDBOX(no_thread_stops_with_a_real_lock),
+        IN_SANDBOX(addresses_of_locks_do_not_change_a_run),
         IN_SANDBOX(half_of_a_change_is_not_judged),
     };
     GROUP_TESTS(fixed);
