@@ -59,7 +59,8 @@ stale_read_is_found_and_shrunk() {
 }
 
 double_vote_is_found_in_messages() {
-    expect 3 votes-twice sim --seeds 1..40 --no-shrink --ignore one-vote/grants-own-vote --ignore one-vote/leads-after-grant
+    expect 3 votes-twice sim --seeds 1..40 --no-shrink --ignore one-vote/grants-own-vote --ignore one-vote/leads-after-grant \
+        --ignore election-safety/two-senders
     says 'granted its vote to . and to . in term'
     [ "$(grep -c 'request_vote_res term=[0-9]* vote_granted=true' "$work/out")" -ge 2 ] || fail 'a grant is not shown'
 }
