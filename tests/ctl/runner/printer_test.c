@@ -65,9 +65,9 @@ static const struct row {
       { "sim", FLAWED "commits-alone", "--no-shrink" },
       EXIT_UNSAFE,
       "\nnot ok 1 - " },
-    /* without a write, which a busy machine could make the client send twice */
+    /* without an operation, because its answer can arrive before the peer's status shows it */
     { "a failure in real time",
-      "cluster 1\nwait leader\nexpect value x 2\n",
+      "cluster 1\nwait commit = 1\nexpect term = 7\n",
       { "run" },
       EXIT_UNMET,
       "\nnot ok 1 - " },
