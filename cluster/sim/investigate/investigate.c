@@ -46,8 +46,9 @@ static char *explain_last_line(char *plan)
 static void shrink_and_run(const struct runner_config *config, const struct plan_run *failed,
                            struct shrink_budget *budget, struct plan_run *smallest)
 {
+    /* a stopped search still asks correct Raft whether it may cut the plan */
     const struct runner_config correct = { .is_hasty = config->is_hasty,
-                                           .stopped = config->stopped };
+                                           .stopped = budget->is_overdue };
     bool is_own_bug = config->bug == NULL && config->nodes == NULL;
     struct run_result searched;
     char *text = shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result,

@@ -361,6 +361,32 @@ static void stopped_search_returns_the_best_so_far(void **state)
     free(text);
 }
 
+static bool is_always_stopped(void)
+{
+    return true;
+}
+
+/* Up to the failure, no write can succeed, so correct Raft needs the last lines to pass. */
+static void stopped_search_keeps_what_correct_raft_needs(void **state)
+{
+    UNUSED(state);
+    static const char text[] =
+        "cluster 5 seed 3 preset fast\nat 0s drop 13% reorder 41% on all\n"
+        "await election within 300ms\nevery 1ms put 101 1 on leader\nwait 1ms\nisolate leader\n"
+        "await append within 300ms\nheal cuts\ncut leader > rest\nawait truncation within 1s\n"
+        "heal\nput x 1\n";
+    struct runner_config config = { .bug = bug_find("longer-log-wins") };
+    struct plan_run failed, smallest;
+    plan_run_simulate(&config, strdup(text), &failed);
+    assert_int_equal(failed.result.end, PLAN_UNSAFE);
+
+    config.stopped = is_always_stopped;
+    investigate_smallest(&config, &failed, RUNS(RUNS_MAX), &smallest);
+    assert_contains(smallest.text, "put x 1\n");
+    plan_run_free(&smallest);
+    plan_run_free(&failed);
+}
+
 static size_t shown_lines;
 
 static void show_lines(size_t lines)
@@ -486,6 +512,7 @@ int main(void)
         cmocka_unit_test(last_wait_ends_at_the_failure),
         cmocka_unit_test(named_peers_are_removed),
         cmocka_unit_test(stopped_search_returns_the_best_so_far),
+        cmocka_unit_test(stopped_search_keeps_what_correct_raft_needs),
         cmocka_unit_test(search_ends_when_its_turns_are_spent),
         IN_SANDBOX_FAILED(shrinking_stops_at_the_time_limit),
         IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
