@@ -291,7 +291,7 @@ static void out_bandwidth(struct out *out, uint32_t bytes_per_s)
     out_add(out, "%s", units[unit]);
 }
 
-static uint16_t parse_unreliable(struct line_parser *line)
+static enum unreliable_mode parse_unreliable(struct line_parser *line)
 {
     if (line_accept(line, "off")) return UNRELIABLE_OFF;
     return line_accept(line, "long") ? UNRELIABLE_LONG : UNRELIABLE_ON;
