@@ -238,14 +238,14 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
             is_inspected ? " (docs/course-reference.md)" : " (docs/node-protocol.md, level 2)");
 }
 
-/* Return the rules that no run has checked, for this reason. */
+/* Return the rules that some run has not checked, for this reason. */
 static message_rule_set rules_with_gap(const struct message_coverage *messages,
                                        enum message_gap gap)
 {
     message_rule_set found = 0;
     for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
         if (messages->gaps[rule] == gap) found |= (message_rule_set)(1u << rule);
-    return found & (message_rule_set)~messages->checked;
+    return found;
 }
 
 static void name_message_rules(struct out *out, message_rule_set set)
@@ -275,21 +275,30 @@ static void name_checked_rules(struct out *out, struct message_coverage messages
     }
 }
 
+static void explain_gap(struct out *out, const char *words, message_rule_set set,
+                        enum message_gap gap)
+{
+    if (set == 0) return;
+
+    if (words != NULL) {
+        out_add(out, "; %s ", words);
+        name_message_rules(out, set);
+    }
+    out_add(out, ", because %s", message_gaps[gap]);
+}
+
 void coverage_describe_messages(struct out *out, const struct message_coverage *messages)
 {
-    if (rules_with_gap(messages, MESSAGE_GAP_NONE) == ALL_MESSAGE_RULES) return;
+    bool has_gaps = rules_with_gap(messages, MESSAGE_GAP_NONE) != ALL_MESSAGE_RULES;
+    if (messages->checked == 0 && !has_gaps) return;
 
     out_add(out, "checked from messages: %s", messages->checked == 0 ? "no rule" : "");
     name_checked_rules(out, with_counts(*messages));
     for (enum message_gap gap = MESSAGE_GAP_NONE + 1; gap < MESSAGE_GAP_COUNT; gap++) {
-        message_rule_set unchecked = rules_with_gap(messages, gap);
-        if (unchecked == 0) continue;
-
-        if (unchecked != ALL_MESSAGE_RULES) {
-            out_add(out, "; not ");
-            name_message_rules(out, unchecked);
-        }
-        out_add(out, ", because %s", message_gaps[gap]);
+        message_rule_set sometimes = rules_with_gap(messages, gap) & messages->checked;
+        message_rule_set never = rules_with_gap(messages, gap) & (message_rule_set)~sometimes;
+        explain_gap(out, "not always", sometimes, gap);
+        explain_gap(out, never == ALL_MESSAGE_RULES ? NULL : "not", never, gap);
     }
 }
 
@@ -430,8 +439,22 @@ static json_t *message_runs_json(struct message_coverage messages)
     return object;
 }
 
-static struct message_coverage messages_from_json(const json_t *object, const json_t *runs)
+/* Each rule that only some runs have checked has the reason why the others have not. */
+static json_t *partial_gaps_json(const struct message_coverage *messages)
 {
+    json_t *object = json_object();
+    for (enum message_rule rule = 0; rule < MESSAGE_RULE_COUNT; rule++)
+        if ((messages->checked >> rule & 1) && messages->gaps[rule] != MESSAGE_GAP_NONE)
+            json_object_set_new(object, failure_name(message_rules[rule].kind),
+                                json_string(message_gap_keys[messages->gaps[rule]]));
+    return object;
+}
+
+static struct message_coverage messages_from_json(const json_t *result)
+{
+    const json_t *object = json_object_get(result, "from_messages");
+    const json_t *runs = json_object_get(result, "message_runs");
+    const json_t *partial_gaps = json_object_get(result, "message_gaps");
     struct message_coverage messages = { 0 };
     messages.runs = (uint32_t)json_integer_value(json_object_get(runs, "all"));
 
@@ -439,7 +462,10 @@ static struct message_coverage messages_from_json(const json_t *object, const js
         const char *name = failure_name(message_rules[rule].kind);
         const json_t *value = json_object_get(object, name);
         messages.checked_runs[rule] = (uint32_t)json_integer_value(json_object_get(runs, name));
-        if (json_is_true(value)) messages.checked |= (message_rule_set)(1u << rule);
+        if (json_is_true(value)) {
+            messages.checked |= (message_rule_set)(1u << rule);
+            value = json_object_get(partial_gaps, name);
+        }
 
         for (enum message_gap gap = 0; gap < MESSAGE_GAP_COUNT && json_is_string(value); gap++)
             if (strcmp(json_string_value(value), message_gap_keys[gap]) == 0)
@@ -469,7 +495,10 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     json_object_set_new(object, "unchecked", unchecked);
     json_object_set_new(object, "from_messages", messages_json(&coverage.messages));
     struct message_coverage counted = with_counts(coverage.messages);
-    if (counted.runs > 0) json_object_set_new(object, "message_runs", message_runs_json(counted));
+    if (counted.runs > 0) {
+        json_object_set_new(object, "message_runs", message_runs_json(counted));
+        json_object_set_new(object, "message_gaps", partial_gaps_json(&counted));
+    }
 
     json_t *faults = json_object();
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
@@ -492,8 +521,7 @@ struct coverage coverage_from_json(const json_t *object)
     struct coverage coverage = { .program = names != NULL ? PROGRAM_NODE : PROGRAM_OWN };
     if (json_is_true(json_object_get(object, "servers"))) coverage.program = PROGRAM_SERVER;
     coverage.is_simulated = json_is_true(json_object_get(object, "simulated"));
-    coverage.messages = messages_from_json(json_object_get(object, "from_messages"),
-                                           json_object_get(object, "message_runs"));
+    coverage.messages = messages_from_json(object);
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));

@@ -187,8 +187,9 @@ static void rules_from_messages_count_their_runs(void **state)
     struct coverage run = { .program = PROGRAM_NODE }, sum = {};
     run.messages.checked = RULE_BIT(OWN_VOTE) | RULE_BIT(MAJORITY_COMMIT);
     coverage_merge(&sum, run);
-    message_coverage_drop(&run.messages, RULE_BIT(MAJORITY_COMMIT), MESSAGE_GAP_OPAQUE);
-    coverage_merge(&sum, run);
+    struct coverage relaying = run;
+    message_coverage_drop(&relaying.messages, RULE_BIT(MAJORITY_COMMIT), MESSAGE_GAP_OPAQUE);
+    coverage_merge(&sum, relaying);
 
     json_t *shard = json_object();
     coverage_to_json(sum, shard);
@@ -197,7 +198,9 @@ static void rules_from_messages_count_their_runs(void **state)
 
     char text[COVERAGE_TEXT] = "";
     coverage_describe_messages(&(struct out){ text, sizeof(text), 0 }, &run.messages);
-    assert_string_equal(text, "checked from messages: one-vote; in 1 of 3 runs commit-quorum");
+    assert_string_equal(text, "checked from messages: one-vote; in 2 of 3 runs commit-quorum; "
+                              "not always commit-quorum, because an unknown or relayed message "
+                              "could carry votes or entries");
 }
 
 #define NODE_TEST(test) cmocka_unit_test_setup_teardown(test, open_sandbox, close_sandbox)
