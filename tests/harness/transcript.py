@@ -35,6 +35,9 @@ CONTINUATION = " " * 7
 FULL_SCREEN, ERASE_LINE = b"\033[?1049h", "\r\033[K"
 FAILURE_CODES = 2, 3
 BUSY_REMARK = re.compile(rf"^ +the machine was busy.*\n(?:{CONTINUATION}.*\n)*", re.M)
+# Before a pipe, these are not erased. Whether they appear depends on the machine's speed (base/progress_line.h).
+LOGGED_PROGRESS = re.compile(r"^(?:(?:sim|run|grade): \d+ of \d+ (?:seeds|runs), |running \S+(?:$|: \d+ s in )|shrinking the plan"
+                             r"|testing whether a preemption |recording the run |building; the first time).*\n", re.M)
 
 BLOCK = re.compile(r"^(?:<!-- (?P<mark>[a-z ]+)(?:: (?P<argument>.*))? -->\n)?"
                    r"```(?P<language>\w*).*\n(?P<body>(?:.*\n)*?)```$", re.M)
@@ -112,7 +115,7 @@ class Terminal:
                 lines[-1] += " " + line.lstrip()
             else:
                 lines.append(line)
-        return BUSY_REMARK.sub("", "\n".join(lines))
+        return LOGGED_PROGRESS.sub("", BUSY_REMARK.sub("", "\n".join(lines)))
 
 
 def shorten(command):

@@ -111,6 +111,14 @@ stale_output_is_noticed() {
     is_current "$work/a.md"
 }
 
+# With a pipe for its results, a command prints its progress as a line, every ten seconds.
+slow_command_shows_the_same() {
+    unset REWRITE
+    printf '%s\n' '```console' '$ ringside sim --seeds 1..1000000 --jobs 1 --for 12s | grep -c ^FAIL; true' 0 '```' >"$work/a.md"
+    is_current "$work/a.md"
+}
+
 [ $# -gt 0 ] || set -- go_layout stuck_go_node course_layout fitting_layout holdups_layout message_rules_layout server_layout readme course_guide \
-    evidence_layout late_threads_layout node_guide library_guide server_guide reference disk_reference stale_output_is_noticed
+    evidence_layout late_threads_layout node_guide library_guide server_guide reference disk_reference stale_output_is_noticed \
+    slow_command_shows_the_same
 run_tests true "$@"
