@@ -38,6 +38,7 @@ BUSY_REMARK = re.compile(rf"^ +the machine was busy.*\n(?:{CONTINUATION}.*\n)*",
 # Before a pipe, these are not erased. Whether they appear depends on the machine's speed (base/progress_line.h).
 LOGGED_PROGRESS = re.compile(r"^(?:(?:sim|run|grade): \d+ of \d+ (?:seeds|runs), |running \S+(?:$|: \d+ s in )|shrinking the plan"
                              r"|testing whether a preemption |recording the run |building; the first time).*\n", re.M)
+PIPED_RINGSIDE = re.compile(r"ringside .* \| |\$\(ringside ", re.S)
 
 BLOCK = re.compile(r"^(?:<!-- (?P<mark>[a-z ]+)(?:: (?P<argument>.*))? -->\n)?"
                    r"```(?P<language>\w*).*\n(?P<body>(?:.*\n)*?)```$", re.M)
@@ -94,6 +95,8 @@ class Terminal:
         os.close(master)
 
         screen = self.screen(output.decode(errors="replace"))
+        if PIPED_RINGSIDE.search(command):
+            screen = LOGGED_PROGRESS.sub("", screen)
         has_verdict = "ringside " in command and (code in FAILURE_CODES or "no verdict:" in " ".join(screen.split()))
         if code != 0 and not has_verdict:
             sys.exit(f"$ {command}{screen}exit code {code}")
@@ -115,7 +118,7 @@ class Terminal:
                 lines[-1] += " " + line.lstrip()
             else:
                 lines.append(line)
-        return LOGGED_PROGRESS.sub("", BUSY_REMARK.sub("", "\n".join(lines)))
+        return BUSY_REMARK.sub("", "\n".join(lines))
 
 
 def shorten(command):

@@ -104,6 +104,8 @@ stale_output_is_noticed() {
     is_refused 'the verdict has changed'
     sample ': ringside run; echo "exit code $?"' 'exit code 2'
     is_refused 'out of date'
+    sample 'printf "recording the run that has failed\n%s\n" kept' kept
+    is_refused 'out of date'
     sample 'ringside sim --seeds 1..1' 'ok   seeds 1..1: 0 operations, 0 kills, 0 elections'
     is_refused 'out of date'
 
