@@ -11,8 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#ifdef __SANITIZE_ADDRESS__ /* a trial is many times slower, but the same plans must be found */
+#define SEARCH_CPU_NS (30 * NS_PER_S)
+#else
 #define SEARCH_CPU_NS (3 * NS_PER_S) /* the dashboard stands still meanwhile */
-#define PROGRAM_NS (10 * NS_PER_S)   /* real time, for all trials of a user's program */
+#endif
+#define PROGRAM_NS (10 * NS_PER_S) /* real time, for all trials of a user's program */
 #define TRIED_RUN_NS                                                                               \
     (60 * NS_PER_S) /* cluster time; a longer run is not tried for lines that miss */
 enum { SEEDS_MAX = 200, PROGRAM_SEEDS_MAX = 5 };
