@@ -105,6 +105,9 @@ void safety_set_rules(struct safety *safety, struct safety_rules rules);
 void safety_ignore(struct safety *safety, struct ignore_list *ignored);
 /* Return a bit for each enum node_problem in the events so far. */
 uint32_t safety_node_problems(const struct safety *safety);
+/* Return true if a node's `state_hash` has not kept up with the others', or if restarts have left
+ * no node with the newest state that was hashed. */
+bool safety_has_uncompared_state(const struct safety *safety);
 /* At the end of a run, add a caveat if a node's `state_hash` has not kept up with the others'. */
 void safety_note_uncompared_state(const struct safety *safety, struct caveat_list *caveats);
 /* Return true if the run continues past the violation, because it may rest on a log that a node has

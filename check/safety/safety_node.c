@@ -353,6 +353,16 @@ static uint64_t find_unhashed_index(const struct safety *safety, uint32_t id)
     return 0;
 }
 
+bool safety_has_uncompared_state(const struct safety *safety)
+{
+    uint64_t newest = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        if (find_unhashed_index(safety, id) != 0) return true;
+        newest = MAX_OF(newest, safety->hashed_index[id]);
+    }
+    return newest < safety->highest_hashed_index;
+}
+
 /* Only hashes of one index are compared. So a follower that raises `applied` but executes nothing
  * would pass in silence. It may also just hash rarely or late, so it is not blamed. */
 void safety_note_uncompared_state(const struct safety *safety, struct caveat_list *caveats)

@@ -413,6 +413,12 @@ static bool is_volatile(void *state)
     return traits.is_volatile;
 }
 
+static bool has_uncompared_state(void *state)
+{
+    const struct sim_backend *backend = state;
+    return safety_has_uncompared_state(backend->world->oracle.safety);
+}
+
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct sim_backend *backend = state;
@@ -725,6 +731,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .count_served = count_served,
                                          .read_history = read_history,
                                          .is_volatile = is_volatile,
+                                         .has_uncompared_state = has_uncompared_state,
                                          .observe = observe,
                                          .hold_rules = hold_rules,
                                          .list_messages = list_messages,

@@ -86,6 +86,8 @@ struct backend {
     err_t (*read_history)(void *state, struct history *history);
     /* Return true if a user's program stores nothing, so that it must not be restarted. */
     bool (*is_volatile)(void *state);
+    /* Return the result of safety_has_uncompared_state(). */
+    bool (*has_uncompared_state)(void *state);
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
     struct hold_rules *(*hold_rules)(void *state);

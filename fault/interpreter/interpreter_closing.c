@@ -10,7 +10,10 @@
  *
  * The check must not fail a correct program. So it runs only after faults that the program has
  * promised to survive, and an operation that never succeeds is a failure only if a majority could
- * work. Times are on the history's clock. */
+ * work. Times are on the history's clock.
+ *
+ * The write goes to a key of its own, so that it cannot overwrite a loss. Removed peers stay as
+ * they are, and so does a dead minority with damaged files. */
 #include "fault/interpreter/interpreter_internal.h"
 
 #include "fault/syntax/command_syntax.h"
@@ -21,6 +24,7 @@
 enum { PENDING_MAX = LOAD_CLIENTS };
 static const uint64_t RETRY_INTERVAL_NS = 100 * NS_PER_MS; /* for the usual election timeout */
 static const uint64_t TIMEOUT_INTERVAL_NS = NS_PER_S;
+static const uint64_t HASHES_NS = NS_PER_S; /* for the usual election timeout */
 static const uint64_t START_WITHIN_NS = 600 * NS_PER_S;
 static const uint64_t CAMPAIGN_NS = 250 * NS_PER_MS; /* for the usual election timeout */
 
@@ -74,10 +78,19 @@ static bool has_lost_all_state(const struct interpreter *run)
     return has_crashed(&run->faults) && run->backend->is_volatile(run->backend->state);
 }
 
+/* A hash proves a node's values only if it is current. The next write makes it so, unless stopped
+ * timers keep the commit from the followers. */
+static bool awaits_hashes(const struct interpreter *run)
+{
+    return run->conditions.has_timers && run->backend->has_uncompared_state(run->backend->state);
+}
+
 static bool may_hide_loss(const struct interpreter *run, const struct expect_view *view)
 {
     struct coverage coverage = view->coverage;
-    if (run->faults.count == 0 || program_has(coverage.program, SHOWS_ALL_STATE)) return false;
+    if (program_has(coverage.program, SHOWS_ALL_STATE)) return false;
+    if (awaits_hashes(run)) return true;
+    if (run->faults.count == 0) return false;
 
     bool has_writes = run->backend->count_served(run->backend->state).writes > 0;
     if (!has_writes && !has_crashed(&run->faults)) return false;
@@ -530,7 +543,11 @@ bool interpreter_run_closing(struct interpreter *run)
     const struct command *open = poll_reads(run);
     if (open == NULL && begin_campaign(run, &view)) return false;
     if (open == NULL && !run->closing->has_sent_write) open = send_write(run);
-    if (open == NULL || has_timed_out(run, &view, open)) return true;
+    if (open == NULL) {
+        uint64_t end_ns = run->closing->progress_ns + interpreter_patience_ns(run, HASHES_NS);
+        return !awaits_hashes(run) || interpreter_history_now(run) >= end_ns;
+    }
+    if (has_timed_out(run, &view, open)) return true;
 
     help_cluster(run, &view);
     return false;

@@ -48,6 +48,8 @@ static const struct row {
       .id = LOST },
     { "an empty log shows no lost write", WRITTEN REBOOT, "reports-empty-log", "forgets-entries",
       .id = LOST },
+    { "hashes show no loss until the entries are applied again", WRITTEN REBOOT, "",
+      "skips-old-entries", .id = LOST },
     { "a peer cannot recover", WRITTEN "kill 1 2\n", "state", "cannot-recover", .id = "crash/" },
     { "one key cannot be read", WRITTEN "put a 1\nput z 1\n" REBOOT, "state", "loses-one-key",
       .id = OUTAGE },
@@ -172,7 +174,7 @@ static void check_gives_no_line_its_effect(void **state)
 static void logs_need_no_check(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("a.plan", WRITTEN REBOOT);
+    const char *plan = sandbox_file("a.plan", WRITTEN "wait logs equal\n" FAILOVER);
     assert_int_equal(RUN_WITH_RESULT("sim", NODE, plan).code, EXIT_OK);
     assert_int_equal(result_number("counts.operations_ok"), 1);
 }

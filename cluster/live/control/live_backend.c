@@ -1,5 +1,16 @@
 /* cluster/live/control/live_backend.c - implements the functions that fault/interpreter/backend.h
- * requires for real processes. */
+ * requires for real processes.
+ *
+ * A plan can behave differently here than in the simulator:
+ * - In `sim`, the line after an `await` or a comparison runs at once. After any other wait, it
+ *   can run up to 10 ms later.
+ * - After `load off`, `run` waits one second for unanswered operations, and then counts their
+ *   outcome as unknown.
+ * - In `run`, a link's faults apply when the receiver reads a message. So a paused peer loses no
+ *   messages to a cut that heals before it resumes. Likewise, a `hold` catches its messages only
+ *   when it resumes.
+ * - In `run`, a line can choose among at most 128 waiting messages of each peer, and fails if
+ *   there are more. `wait settled` gives your node only 15 ms to react to a message. */
 #include "cluster/live/control/live_backend.h"
 
 #include "base/words/trace_text.h"
@@ -375,6 +386,12 @@ static bool is_volatile(void *state)
     return traits.is_volatile;
 }
 
+static bool has_uncompared_state(void *state)
+{
+    const struct live_backend *live = state;
+    return safety_has_uncompared_state(trace_monitor_safety(live->supervisor->monitor));
+}
+
 static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct live_backend *live = state;
@@ -526,6 +543,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .count_served = count_served,
                      .read_history = read_history,
                      .is_volatile = is_volatile,
+                     .has_uncompared_state = has_uncompared_state,
                      .observe = observe,
                      .hold_rules = hold_rules,
                      .list_messages = list_messages,

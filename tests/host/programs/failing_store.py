@@ -12,6 +12,7 @@ class Raft(raft.Raft):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.is_restarted = len(self.log) > 1
+        self.old_count = len(self.log) - 1
         if self.is_restarted and "cannot-recover" in sys.argv:
             sys.exit("the journal is unreadable")
         if "forgets-entries" in sys.argv:
@@ -22,6 +23,11 @@ class Raft(raft.Raft):
             self.restart_timer()
         else:
             super().start_election()
+
+    def apply(self, term, command):
+        self.old_count -= 1
+        if "skips-old-entries" not in sys.argv or self.old_count < 0:
+            super().apply(term, command)
 
     def refuses(self, operation, key, value=None, **others):
         has_failed_over = len(self.log) > 1 and self.log[1][0] < self.current_term
