@@ -78,11 +78,14 @@ static void report_answer(struct interpreter *run, const struct step *step,
         interpreter_add_caveat(run, CAVEAT_REPEATED_OPERATION, step, text);
     }
 
+    /* an earlier attempt of a cas may have replaced the value */
+    bool may_have_replaced = answer->found || run->failed_attempts > 0;
     if (step->command->verb == VERB_CAS && !step->any_result)
         interpreter_record_lack(run, step,
-                                answer->found ? NULL
-                                              : "the key had another value; if you intend that, "
-                                                "add `expect not replaced`");
+                                may_have_replaced
+                                    ? NULL
+                                    : "the key had another value; if you intend that, "
+                                      "add `expect not replaced`");
     if (run->tap != NULL && step->command->verb == VERB_GET)
         interpreter_keep_answer(&run->result, step, text);
 

@@ -237,6 +237,12 @@ static void exceptions_are_counted_and_quoted(void **state)
     assert_contains(output.out, "warning: status raises SystemExit");
 }
 
+static void repeated_cas_may_find_its_own_value(void **state)
+{
+    UNUSED(state);
+    run(SLOPPY " loses-reply", "cluster 1\nput k 1\ncas k 1 2\nexpect value k 2\n", EXIT_OK);
+}
+
 static void function_that_never_works_fails(void **state)
 {
     UNUSED(state);
@@ -551,6 +557,7 @@ int main(void)
         IN_SANDBOX(power_cut_that_reaches_no_data_gives_no_verdict),
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
+        IN_SANDBOX(repeated_cas_may_find_its_own_value),
         IN_SANDBOX(function_that_never_works_fails),
         IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
         IN_SANDBOX_FAILED(closing_check_reads_after_a_power_cut),

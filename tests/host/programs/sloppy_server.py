@@ -43,6 +43,14 @@ def dying():
     return {"start": start, "write": write}
 
 
+def swap_without_reply(key, old, new):
+    """A swap of `k` takes effect, but its reply is lost."""
+    if store.get(key) != old:
+        return False
+    store[key] = new
+    return key != "k" or throw(TimeoutError())
+
+
 def leader_only():
     """Peer 1 serves at once. The others always refuse, and have a status once they are installed."""
     def start(me, peers):
@@ -59,7 +67,7 @@ def leader_only():
 
 
 def sealed():
-    """As in docs/servers.md, each start needs a secret that peer 1 has made."""
+    """As in examples/etcd-server/README.md, each start needs a secret that peer 1 has made."""
     secret = pathlib.Path("../../secret")
 
     def unseal():
@@ -93,6 +101,7 @@ MISTAKES = {
     "refuses-at-first": {"start": lambda me, peers: INSTALL, "write": lambda key, value:
                          store.update({key: value}) if os.path.exists("installed")
                          else throw(ringside.Refused("booting"))},
+    "loses-reply": {"cas": swap_without_reply},
     "dies": dying(),
     "sealed": sealed(),
     "boots-slowly": leader_only(),
