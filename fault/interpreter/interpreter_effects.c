@@ -1,6 +1,23 @@
 /* fault/interpreter/interpreter_effects.c - finds the lines of a plan that have not done what they
  * say. One run cannot judge that, because a fault may hit only in some seeds. So each such line
- * becomes a caveat, and ctl/runner/summary.c fails the test if all of its runs have it. */
+ * becomes a caveat, and ctl/runner/summary.c fails the test if all of its runs have it.
+ *
+ * A line has an effect in these cases:
+ * - `kill`, `pause`, `cut`, `partition`, ...: it changes a peer or a link; a pause or a cut that
+ *   is undone at the same instant must have met a message
+ * - `drop 1%`, `delay`, `dup`, ...: a message is sent on one of its links, even if chance spares
+ *   it
+ * - `slow-disk`, `fail-disk`, a crash point: a peer writes, or reaches the point
+ * - `every` with a fault: the plan lasts until its `until`, or else until its second time
+ * - `load`: a later line gives it time
+ * - `at`: the `wait` lines before it end earlier
+ * - `await`, `name`: the event occurs in time, or a peer matches
+ * - `snapshot`, `transfer`, a change with `nowait`: the nodes report its result, unless they
+ *   report no such state
+ * - `timeout`, `heartbeat` on a node: a voter stands for election, or the leader sends a message
+ * - `cas` without `expect`: it replaces the value
+ *
+ * If --ignore ends a run, the later lines are excused. */
 #include "fault/interpreter/interpreter_internal.h"
 
 #include "fault/expect/misspelling.h"
@@ -273,6 +290,19 @@ static const char *find_lack(const struct interpreter *run, const struct step *s
     return is_cut_short ? NULL : find_late_lack(run, step, view, text);
 }
 
+/* Each line needs a caveat of its own, so that another seed can make up for it. */
+enum { FOLLOWED_LINES_MAX = CAVEATS_MAX * 3 / 4 };
+
+static void add_idle_caveat(struct run_result *result, const struct idle_line *idle)
+{
+    char line[16];
+    snprintf(line, sizeof(line), "%u", idle->line);
+
+    if (idle->is_needed)
+        caveat_add_formatted(&result->caveats, CAVEAT_NO_EFFECT, line, "no effect: %s", idle->text);
+    else caveat_add(&result->caveats, CAVEAT_NEEDLESS_LINE, NULL, idle->text);
+}
+
 /* List the lines without an effect that should have had one, or else the others. Return how many
  * there are. */
 static size_t list_idle_lines(struct interpreter *run, const struct expect_view *view,
@@ -296,18 +326,18 @@ static size_t list_idle_lines(struct interpreter *run, const struct expect_view 
         count += is_needed == are_needed;
         if (is_needed != are_needed) continue;
 
+        char statement[160];
+        step_print(step, statement, sizeof(statement));
+        struct idle_line idle = { .line = step->line, .is_needed = is_needed };
+        out_add(&(struct out){ idle.text, sizeof(idle.text), 0 }, "line %u: %s: %s", step->line,
+                statement, lack);
+
+        if (result->end == PLAN_DONE && count <= FOLLOWED_LINES_MAX) add_idle_caveat(result, &idle);
+
         /* a random plan has many idle lines, but the one that a user has added matters most */
         if (may_miss && step->kind == STEP_ALSO && result->idle_count == IDLE_LINES_MAX)
             result->idle_count--;
-        if (result->idle_count == IDLE_LINES_MAX) continue;
-
-        char statement[160];
-        step_print(step, statement, sizeof(statement));
-
-        struct idle_line *idle = &result->idle_lines[result->idle_count++];
-        *idle = (struct idle_line){ .line = step->line, .is_needed = is_needed };
-        out_add(&(struct out){ idle->text, sizeof(idle->text), 0 }, "line %u: %s: %s", step->line,
-                statement, lack);
+        if (result->idle_count < IDLE_LINES_MAX) result->idle_lines[result->idle_count++] = idle;
     }
     return count;
 }
@@ -387,25 +417,6 @@ static void note_hidden_kind(struct interpreter *run, const struct step *step,
                          seen);
 }
 
-static void add_idle_caveats(struct run_result *result, size_t needed_count)
-{
-    for (const struct idle_line *idle = result->idle_lines;
-         idle < result->idle_lines + result->idle_count; idle++) {
-        char line[16];
-        snprintf(line, sizeof(line), "%u", idle->line);
-
-        if (idle->is_needed)
-            caveat_add_formatted(&result->caveats, CAVEAT_NO_EFFECT, line, "no effect: %s",
-                                 idle->text);
-        else caveat_add(&result->caveats, CAVEAT_NEEDLESS_LINE, NULL, idle->text);
-    }
-
-    if (needed_count > IDLE_LINES_MAX)
-        caveat_add_formatted(&result->caveats, CAVEAT_MANY_IDLE_LINES, NULL,
-                             "%zu lines had no effect in one run, and only %d are listed",
-                             needed_count, IDLE_LINES_MAX);
-}
-
 void interpreter_list_ineffective(struct interpreter *run)
 {
     if (run->effects == NULL) return;
@@ -425,7 +436,10 @@ void interpreter_list_ineffective(struct interpreter *run)
 
     /* a run that has failed may have ended before an effect */
     if (run->result.end != PLAN_DONE) return;
-    add_idle_caveats(&run->result, needed_count);
+    if (needed_count > FOLLOWED_LINES_MAX)
+        caveat_add_formatted(&run->result.caveats, CAVEAT_MANY_IDLE_LINES, NULL,
+                             "%zu lines had no effect in one run, and only %d are followed",
+                             needed_count, FOLLOWED_LINES_MAX);
 
     /* other seeds of a random plan begin with other points */
     if (view.counts.lacks_crashes && !run->plan->has_optional_faults)

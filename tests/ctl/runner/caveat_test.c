@@ -82,7 +82,7 @@ static const struct row {
       LED "wait 1s\nfail-disk eio\nwait 1s\nfail-disk off\n" STALE_READ,
       .needs_disk_faults = true },
     { "many kills hit no peer", CAVEAT_MANY_IDLE_LINES, RAFT, "reads-memory",
-      .plan = LED FOUR(FOUR("kill candidate\n")) STALE_READ },
+      .plan = LED FOUR(FOUR(FOUR("kill candidate\n"))) STALE_READ },
     { "a point is misspelled", CAVEAT_SILENT_POINT, RAFT, "reads-memory", LED STALE_READ,
       .option = "--buggify=typo" },
     { "a transfer is dropped", CAVEAT_IGNORED_TRANSFER, RAFT "transfers=true drops-first-transfer",
@@ -303,6 +303,15 @@ static void disk_error_that_meets_a_write_is_no_warning(void **state)
     assert_int_equal(RUN("sim", "--strict", plan).code, EXIT_OK);
 }
 
+static void other_seeds_make_up_for_many_idle_lines(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("plan", WORKS FOUR(FOUR("delay 1ms on 1 > 2\nwait 100ms\nheal\n")));
+    assert_int_equal(RUN("sim", "--seeds=1..10", plan).code, EXIT_OK);
+    assert_contains(RUN("sim", "--seeds=1..10", "--json=-", plan).out, "no-effect/");
+}
+
 static void written_plan_keeps_its_deadline(void **state)
 {
     UNUSED(state);
@@ -339,6 +348,7 @@ int main(void)
         cmocka_unit_test(notes_do_not_displace_a_warning),
         IN_SANDBOX(unknown_step_is_skipped_with_its_reason),
         IN_SANDBOX(disk_error_that_meets_a_write_is_no_warning),
+        IN_SANDBOX(other_seeds_make_up_for_many_idle_lines),
         IN_SANDBOX_FAILED(written_plan_keeps_its_deadline),
         IN_SANDBOX(seed_and_its_plan_get_the_same_verdict),
     };
