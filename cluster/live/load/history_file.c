@@ -138,7 +138,12 @@ err_t history_file_get(struct history_file *file, struct load *load, uint64_t ve
     err_t err = check_writer(file);
     if (err != ERR_OK) return err;
     if (file->fd == 0 || file->covered_version < version) return start_writer(file, load);
-    *fd = file->fd;
+
+    /* the reader of an earlier reply must never find a half-written file */
+    int copy = file->reply_fd == 0 ? fcntl(file->fd, F_DUPFD_CLOEXEC, 1)
+                                   : dup3(file->fd, file->reply_fd, O_CLOEXEC);
+    if (copy < 0) return err_set(ERR_SYSTEM, "cannot open the history: %s", strerror(errno));
+    *fd = file->reply_fd = copy;
     return ERR_OK;
 }
 
@@ -152,6 +157,7 @@ void history_file_trim(struct history_file *file, struct load *load)
 void history_file_close(struct history_file *file)
 {
     close_file(file);
+    if (file->reply_fd != 0) close(file->reply_fd);
     history_free(&file->others);
     *file = (struct history_file){ 0 };
 }

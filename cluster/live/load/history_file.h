@@ -13,6 +13,7 @@
 struct history_file {         /* initialize with zeros */
     pid_t writer;             /* 0 if no child process is writing the history */
     int fd;                   /* 0 if there is no file */
+    int reply_fd;             /* the newest complete file, always under this number, or 0 */
     uint64_t covered_version; /* value of history_file_version() when the writer was started */
     uint64_t lost_until_ns;   /* value of load_lost_until_ns() at that time */
     uint64_t change_count;    /* number of calls and results recorded for other clients */
@@ -39,10 +40,11 @@ void history_file_add_return(struct history_file *file, size_t number,
 
 /* Return the version of the history, which increases with each change. `load` can be NULL. */
 uint64_t history_file_version(const struct history_file *file, const struct load *load);
-/* Set *fd to a file that contains at least this version of the history. It stays open until a newer
- * version is requested. Operations that began after this version may be missing from the file, or
- * have an unknown outcome. Return ERR_EMPTY if the file is not ready yet; call again later. Return
- * ERR_DOWN if there is no history, or the load is still running. */
+/* Set *fd to a file that contains at least this version of the history. Its number never changes,
+ * and a newer version replaces it only when that is complete. Operations that began after this
+ * version may be missing from the file, or have an unknown outcome. Return ERR_EMPTY if the file is
+ * not ready yet; call again later. Return ERR_DOWN if there is no history, or the load is still
+ * running. */
 [[nodiscard]] err_t history_file_get(struct history_file *file, struct load *load, uint64_t version,
                                      int *fd);
 /* Keep the history of a running load within its limit. Call this regularly. */

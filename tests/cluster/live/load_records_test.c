@@ -64,12 +64,33 @@ static void long_history_says_what_it_has_lost_and_can_be_checked(void **state)
     ringside_check_and_stop(cluster);
 }
 
+static void path_of_a_reply_stays_complete_while_the_next_history_is_written(void **state)
+{
+    struct ringside *cluster = *state;
+    control_do(&cluster->control, "load put+get 200/s clients 2");
+    WAIT_UNTIL(ringside_peer_number(cluster, 1, "commit_index") > 30);
+    control_do(&cluster->control, "load off");
+
+    char path[64];
+    json_t *reply = control_ask(&cluster->control, "history");
+    snprintf(path, sizeof(path), "%s", json_string_value(json_object_get(reply, "path")));
+    json_decref(reply);
+
+    control_do(&cluster->control, "load put+get 200/s clients 2");
+    control_do(&cluster->control, "load off");
+    assert_true(control_send(&cluster->control, "history\n", strlen("history\n")));
+    for (int i = 0; i < 20; i++) assert_int_equal(RUN("check", path).code, 0);
+    json_decref(control_receive(&cluster->control));
+    ringside_check_and_stop(cluster);
+}
+
 int main(void)
 {
     static struct ringside cluster;
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(only_finished_operations_are_lost),
         CLUSTER_TEST(long_history_says_what_it_has_lost_and_can_be_checked, cluster),
+        CLUSTER_TEST(path_of_a_reply_stays_complete_while_the_next_history_is_written, cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
