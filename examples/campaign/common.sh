@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The part of a campaign that is the same for all engines (docs/campaigns.md). An engine's script defines these
+# The part of a campaign that is the same for all engines (README.md). An engine's script defines these
 # functions, and calls run_campaign:
 #   check_engine exit if a program or a setting is missing
 #   submit I...  start `bash $job/shard.sh I/$shards` for each I, as a job called $name
@@ -214,7 +214,7 @@ finish() {
 
     if [[ -n $(missing_shards) ]]; then
         grep -hvE '^result|^[0-9]*$' "$inbox"/* /dev/null | uniq | tail -n 3 >&2 || true
-        say "to run the missing shards, repeat this command"
+        say "to run the missing shards, repeat this command with RESUME=1"
     else
         rm -rf "$inbox" "$job"
     fi
@@ -236,7 +236,9 @@ run_campaign() {
     observe_first_run
     pack_inputs
     if [[ -s $results/shards ]]; then
-        say "resuming the unfinished campaign in $results; if your code has changed, delete this folder"
+        # The key cannot show that an installed module or a variable has changed since.
+        [[ ${RESUME:-} == 1 ]] || die "$results is unfinished; set RESUME=1 if nothing has changed, or delete that folder"
+        say "resuming the unfinished campaign in $results"
     else
         check_copy
     fi

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Usage: parallel.sh OPTION...
 # Run `ringside sim OPTION...` with GNU parallel, and exit with the verdict.
-# After an interruption, the same command runs only the missing shards.
+# After an interruption, the same command with RESUME=1 runs only the missing shards.
 #     PARALLEL='-S host1,host2' parallel.sh --node ./raft.py --seeds 1..10000
-# docs/campaigns.md explains the variables WORKERS, SHARDS and FILES.
+# README.md explains the variables WORKERS, SHARDS and FILES.
 
 # shellcheck source-path=SCRIPTDIR disable=SC1091,SC2154 # common.sh sets the variables
 source "$(dirname "$(realpath "$0")")/common.sh"

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Usage: slurm.sh OPTION...
 # Run `ringside sim OPTION...` as a job array of Slurm, and exit with the verdict.
-# After an interruption, the same command runs only the missing shards.
+# After an interruption, the same command with RESUME=1 runs only the missing shards.
 #     SBATCH_PARTITION=short slurm.sh --node ./raft.py --seeds 1..10000
-# docs/campaigns.md explains the variables WORKERS, SHARDS and FILES.
+# README.md explains the variables WORKERS, SHARDS and FILES.
 
 # shellcheck source-path=SCRIPTDIR disable=SC1091,SC2154 # common.sh sets the variables
 source "$(dirname "$(realpath "$0")")/common.sh"

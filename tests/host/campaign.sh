@@ -61,7 +61,10 @@ only_missing_and_damaged_shards_run_again() {
     truncate -s 100 ringside-campaigns/*/1/result.json
     notes=$(echo ringside-campaigns/*/1)/notes
     : >"$notes"
-    exits_with 0 --seeds 1..9
+    exits_with 1 --seeds 1..9
+    says 'is unfinished; set RESUME=1'
+    has_started ''
+    RESUME=1 exits_with 0 --seeds 1..9
     [ -e "$notes" ] || fail "the user's file is gone"
     says 'resuming the unfinished campaign'
     has_started '1 3'
