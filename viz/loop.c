@@ -142,6 +142,7 @@ static struct model *open_recorded_model(struct recording *recording)
     struct model *model = recording_model(recording);
     model->recording = recording;
     model->texts = recording_texts(recording);
+    model->plan = recording_plan(recording);
     past_replay_timeline(recording, &model->timeline);
     return model;
 }

@@ -2,6 +2,7 @@
 #include "base/raft/preview_entry.h"
 
 #include "base/text.h"
+#include "base/text_mark.h"
 
 #include <string.h>
 
@@ -23,6 +24,13 @@ bool preview_is_noop(const struct preview_entry *entry)
 bool preview_is(const struct preview_entry *entry, enum operation_kind op)
 {
     return entry != NULL && entry->kind == PREVIEW_OPERATION && entry->op == op;
+}
+
+bool preview_is_shortened(const struct preview_entry *entry)
+{
+    uint32_t mark;
+    bool is_full = strlen(entry->text) + TEXT_MARK_BYTES >= sizeof(entry->text);
+    return is_full && text_mark_read(entry->text, &mark);
 }
 
 int preview_length(const struct preview_entry *entry)

@@ -35,6 +35,8 @@ void preview_sanitize(struct preview_entry *entry);
 /* These return false for NULL. */
 bool preview_is_noop(const struct preview_entry *entry);
 bool preview_is(const struct preview_entry *entry, enum operation_kind op);
+/* Return true if the text ends with the mark of preview_shorten(). */
+bool preview_is_shortened(const struct preview_entry *entry);
 /* Return the length of the text without the separator. */
 int preview_length(const struct preview_entry *entry);
 

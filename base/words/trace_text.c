@@ -230,7 +230,9 @@ static bool put_phrase(struct out *out, const struct narration *narration,
     else if (name_is(name, "death")) put_death(out, event);
     else if (name_is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
     else if (name_is(name, "characters")) trace_event_add_characters(out, event);
-    else if (name_is(name, "command")) out_add(out, "%s", trace_event_command(event, command));
+    else if (name_is(name, "command"))
+        out_add(out, "%s",
+                narration->step != NULL ? narration->step : trace_event_command(event, command));
     else return false;
     return true;
 }

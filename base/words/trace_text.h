@@ -21,6 +21,7 @@ struct narration {
     bool is_range;          /* the events cover the entries from `first_index` on */
     uint64_t first_index;
     const char *commands; /* those of the entries that are proposed or deleted */
+    const char *step;     /* the whole line of a plan if the event has only its start, or NULL */
 };
 /* Add a description without a subject. The event may contain any bytes. */
 void narrate(struct spans *spans, const struct narration *narration);

@@ -37,6 +37,7 @@ struct model {
     struct cluster_state cluster;
     struct recording *recording; /* stores all events that the reader reads, or NULL; not owned */
     struct entry_texts *texts;   /* commands of log entries, or NULL; not owned */
+    const struct plan *plan;     /* the plan that has run, or NULL; not owned */
     uint64_t now_ns;             /* real time of the last read */
     /* animation time: real time, or recorded time if the model shows the past */
     uint64_t view_ns;

@@ -4,6 +4,7 @@
 #include "base/events/long_text.h"
 #include "base/kept_text.h"
 #include "base/words/trace_line.h"
+#include "fault/plan/plan.h"
 #include "replay/record/apply_event.h"
 #include "replay/record/entry_texts.h"
 #include "replay/record/phases.h"
@@ -149,6 +150,7 @@ struct recording *recording_new(const struct recording_header *header, uint64_t 
     recording->max_bytes = max_bytes;
     recording->max_ns = max_ns;
     recording->texts = xcalloc(1, sizeof(*recording->texts));
+    recording->plan = xcalloc(1, sizeof(*recording->plan));
     recording_header_init_state(header, &recording->end_state);
     return recording;
 }
@@ -169,6 +171,8 @@ void recording_free(struct recording *recording)
     while (recording->count > 0) drop_oldest_block(recording);
     free(recording->blocks);
     free(recording->texts);
+    plan_free(recording->plan);
+    free(recording->plan);
     free(recording->pages);
     for (size_t i = 0; i < REPRODUCER_PART_COUNT; i++) free(recording->reproducer[i]);
     free(recording);
@@ -208,6 +212,17 @@ const char *recording_reproducer(const struct recording *recording, enum reprodu
 struct entry_texts *recording_texts(const struct recording *recording)
 {
     return recording->texts;
+}
+
+const struct plan *recording_plan(const struct recording *recording)
+{
+    struct parse_error error;
+    const char *text = recording_reproducer(recording, REPRODUCER_PLAN);
+    if (recording->plan->count > 0) return recording->plan;
+
+    plan_free(recording->plan);
+    (void)plan_parse(text, strlen(text), recording->plan, &error); /* an error leaves it empty */
+    return recording->plan;
 }
 
 bool recording_omits_noops(const struct recording *recording)

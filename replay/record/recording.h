@@ -70,6 +70,7 @@ enum reproducer_part {
     REPRODUCER_OPTIONS,   /* those of the command, or of that log */
     REPRODUCER_PART_COUNT
 };
+struct plan;
 struct recording;
 
 struct recording_header recording_header_of(const struct region *region);
@@ -80,6 +81,8 @@ void recording_free(struct recording *recording);
 const struct recording_header *recording_get_header(const struct recording *recording);
 /* Return the table that holds the commands of the log entries. The recording owns it. */
 struct entry_texts *recording_texts(const struct recording *recording);
+/* Return the plan of the run, which is empty if the recording has none. The recording owns it. */
+const struct plan *recording_plan(const struct recording *recording);
 /* Return true if Ringside's own peers have won an election without appending a noop. */
 bool recording_omits_noops(const struct recording *recording);
 /* Copy a live cluster's failure, and what was not checked, to the recording's header. */

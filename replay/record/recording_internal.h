@@ -36,6 +36,7 @@ struct recording {
     struct led_terms led_terms;     /* of all events and keyframes */
     bool omits_noops;
     struct entry_texts *texts;
+    struct plan *plan;           /* empty until recording_plan() has parsed it */
     struct recorded_page *pages; /* oldest first */
     uint32_t page_count;
     char *reproducer[REPRODUCER_PART_COUNT]; /* NUL-terminated, or NULL */

@@ -296,6 +296,7 @@ static void open_painter(struct painter *painter, const struct selection *select
     painter->model = recording_model(recording);
     painter->model->recording = recording;
     painter->model->texts = recording_texts(recording);
+    painter->model->plan = recording_plan(recording);
     failure_story_mark(recording, &painter->model->chain);
 
     painter->view = xcalloc(1, sizeof(*painter->view));

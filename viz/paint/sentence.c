@@ -4,6 +4,7 @@
 #include "base/words/trace_text.h"
 #include "base/words/violation_text.h"
 #include "fault/command_event.h"
+#include "fault/plan/plan.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
 #include "replay/model/summary/summary.h"
@@ -275,11 +276,29 @@ static bool is_long_range(const struct feed_line *line)
     return is_range && is_long;
 }
 
+/* An event has room only for the start of a long line. Write the whole line to `text` and return
+ * it. Return NULL if the event has all of it, or if the plan is unknown. */
+static const char *find_whole_step(const struct trace_event *event, const struct plan *plan,
+                                   char text[SENTENCE_MAX])
+{
+    if (event->kind != TRACE_PLAN_STEP || plan == NULL) return NULL;
+
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (step->line != trace_line_of(event)) continue;
+        if (step_print(step, text, SENTENCE_MAX) <= TRACE_COMMAND_MAX) continue;
+
+        struct trace_event start = {};
+        trace_event_set_command(&start, text);
+        if (memcmp(start.command, event->command, sizeof(start.command)) == 0) return text;
+    }
+    return NULL;
+}
+
 static void add_event(struct spans *spans, const struct feed_line *line, const struct model *model,
                       const struct sentence_form *form)
 {
     const struct trace_event *event = &line->event;
-    char commands[SENTENCE_MAX] = "";
+    char commands[SENTENCE_MAX] = "", step[SENTENCE_MAX];
     if (form->reason == NULL)
         sentence_list_commands(&(struct out){ commands, sizeof(commands), 0 }, event, model);
 
@@ -292,7 +311,8 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
                                    .count = line->count,
                                    .first_index = line->first_index,
                                    .is_range = is_long_range(line),
-                                   .commands = commands };
+                                   .commands = commands,
+                                   .step = find_whole_step(event, model->plan, step) };
     narrate(spans, &narration);
 
     bool is_verified = model_broken_rule(model) == FAILURE_NONE &&

@@ -323,6 +323,18 @@ static void page_lists_the_users_writes_but_not_those_of_the_load(void **state)
     assert_page_has("run.html", writes, "write: put x 1");
 }
 
+static void cell_of_a_long_entry_shows_the_start_of_its_value(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip_for_package("chromium");
+    write_page("cluster 3\nput приветствие \"Добрый день, дорогие студенты!\"\nwait 1s\n",
+               "long.html");
+    assert_page_has("long.html",
+                    "show(frames.length - 1) ?? [...document.querySelectorAll('.log .entry')]"
+                    ".filter(entry => /Доб[^#]*$/.test(entry.textContent)).length",
+                    "3");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -342,6 +354,7 @@ int main(void)
         cmocka_unit_test(page_says_what_it_leaves_out),
         cmocka_unit_test(graph_shows_what_a_fault_costs_under_load),
         cmocka_unit_test(page_lists_the_users_writes_but_not_those_of_the_load),
+        cmocka_unit_test(cell_of_a_long_entry_shows_the_start_of_its_value),
     };
     GROUP_TESTS(tests);
 

@@ -2,7 +2,10 @@
  * dashboard, the space-time diagram and controls.
  * Owns   the encoding of the frames in the page.
  * Leaves the frames to viz/export/frames.h, the diagram to viz/export/chart.h, and all interaction
- *        with the reader to viz/export/web/player.js and web_page.js. */
+ *        with the reader to viz/export/web/player.js and web_page.js.
+ *
+ * A page's terminal has its own encoding. An SVG image for each frame would need less code, but
+ * makes a page many times larger, and has no light colors. */
 #ifndef VIZ_EXPORT_WEB_WEB_PAGE_H
 #define VIZ_EXPORT_WEB_WEB_PAGE_H
 

@@ -352,8 +352,9 @@ function rowsOf(text, room) {
 
 /* Draw the label of a trip at the first free one of `places`, and within the ring's width. */
 function drawTrip({text, isWrong}, places, ring, taken) {
-  const ROW = 18, rows = rowsOf(text, Math.floor((ring.width - 30) / 8.2));
-  const dx = 8 + 4.1 * widthOf(rows[0]), dy = 3 + ROW * rows.length / 2;
+  const letter = /[\p{sc=Cyrl}\p{sc=Grek}]/u.test(text) ? 10.2 : 8.2; /* these scripts are wider */
+  const ROW = 18, rows = rowsOf(text, Math.floor((ring.width - 30) / letter));
+  const dx = 8 + letter / 2 * widthOf(rows[0]), dy = 3 + ROW * rows.length / 2;
   const inside = ([x, y]) => [Math.min(Math.max(x, dx), ring.width - dx), y + dy - 12];
   const areas = places.map(place => around(inside(place), dx, dy));
 
@@ -469,14 +470,15 @@ function drawOverwritten(size, {term, command, wasCommitted}) {
       pill(0, 0, wasCommitted ? "was harmful" : "was", text));
 }
 
-/* Shorten "color=red" to "red" if necessary, as the dashboard does. */
-function fitCommand({long, short}, room) {
-  const text = widthOf(long) <= room ? long : short, end = lettersOf(text);
+/* Shorten "color=red" to "red" if necessary, as the dashboard does. Values usually differ at their
+ * end, so keep that, unless the recording has only the start. */
+function fitCommand({long, short, isCut}, room) {
+  const text = widthOf(long) <= room ? long : short, kept = lettersOf(text);
   if (widthOf(text) <= room) return text;
 
   const dots = WIDE_LETTER.test(text) ? 2 : 1; /* wide letters leave no slack in a cell */
-  while (end.length > 0 && dots + widthOf(end.join("")) > room) end.shift();
-  return `…${end.join("")}`;
+  while (kept.length > 0 && dots + widthOf(kept.join("")) > room) kept.splice(isCut ? -1 : 0, 1);
+  return isCut ? `${kept.join("")}…` : `…${kept.join("")}`;
 }
 
 /* Return the color of a term. After the end of `colors`, its last six colors repeat. */

@@ -3,6 +3,7 @@
 
 #include "base/events/operation_event.h"
 #include "base/json_text.h"
+#include "base/text_mark.h"
 #include "replay/model/client.h"
 #include "replay/model/entries.h"
 #include "replay/model/summary/quorum_text.h"
@@ -89,10 +90,17 @@ static json_t *command_json(const struct model *model, uint32_t id, uint64_t ind
     const struct preview_entry *entry = entries_find(model->texts, id, index, term);
     if (entry == NULL) return NULL;
 
-    char text[sizeof(entry->text)], short_text[sizeof(text)];
-    entries_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
-    entries_spell(entry, false, short_text, sizeof(short_text));
-    return json_pack("{s:o,s:o}", "long", json_any_text(text), "short", json_any_text(short_text));
+    /* in a narrow cell, the hash would displace the words */
+    struct preview_entry shown = *entry;
+    bool is_cut = preview_is_shortened(entry);
+    if (is_cut) shown.text[strlen(shown.text) - TEXT_MARK_BYTES] = '\0';
+    preview_sanitize(&shown);
+
+    char text[sizeof(shown.text)], short_text[sizeof(text)];
+    entries_spell(&shown, shown.kind != PREVIEW_CONFIGURATION, text, sizeof(text));
+    entries_spell(&shown, false, short_text, sizeof(short_text));
+    return json_pack("{s:o,s:o,s:o*}", "long", json_any_text(text), "short",
+                     json_any_text(short_text), "isCut", is_cut ? json_true() : NULL);
 }
 
 /* Return an entry that a peer no longer has. */
