@@ -7,6 +7,7 @@
 #include "base/suggestion.h"
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_socket.h"
+#include "ctl/help.h"
 #include "ctl/learn/lessons.h"
 #include "ctl/options/options.h"
 #include "fault/plan/pane.h"
@@ -108,8 +109,7 @@ static void offer_values(struct prefix *prefix, enum offer kind, const char *gra
             offer(prefix, chart_format_name(i), "");
         break;
     case OFFER_HELP_TOPICS:
-        offer(prefix, "verbs", "");
-        offer(prefix, "plans", "");
+        for (size_t i = 0; i < HELP_TOPIC_COUNT; i++) offer(prefix, help_topics[i].name, "");
         for (size_t i = 0; i < subcommand_count; i++)
             offer(prefix, subcommands[i].name, subcommands[i].help);
         break;

@@ -1,10 +1,13 @@
 /* ctl/help.c - `ringside help`: print the tables of commands, verbs and plan statements. */
 #include "ctl/help.h"
 
+#include "base/results/caveat.h"
+#include "base/results/failure.h"
 #include "base/suggestion.h"
 #include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/plan.h"
+#include "fault/random/situation.h"
 #include "fault/syntax/command_syntax.h"
 
 #include <string.h>
@@ -213,6 +216,45 @@ void help_statement(FILE *file, enum step_kind kind)
     if (kind == STEP_EXPECT) print_all_expectations(file);
 }
 
+/* ---- the names in results ---- */
+
+static void help_failures(FILE *file)
+{
+    fprintf(file, "The names for --ignore and known-failure, and how a verdict shows them:\n\n");
+    for (enum failure_kind kind = FAILURE_NONE + 1; kind < FAILURE_KIND_COUNT; kind++) {
+        fprintf(file, "%s (%s)\n", failure_name(kind), failure_title(kind));
+        print_paragraph(file, failure_text(kind), INDENT, INDENT);
+    }
+}
+
+static void help_caveats(FILE *file)
+{
+    fprintf(file, "The IDs of what a test has tolerated or could not check, and what follows:\n\n");
+    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KIND_COUNT; row++) {
+        fprintf(file, "%s (%s)\n", row->id, consequence_names[row->consequence]);
+        print_paragraph(file, row->text, INDENT, INDENT);
+    }
+}
+
+static void help_coverage(FILE *file)
+{
+    fprintf(file, "The situations that `sim -v` counts:\n\n");
+    for (enum situation situation = REACHED_NOTHING + 1; situation < SITUATION_END; situation++)
+        print_entry(file, situation_name(situation), "", situation_text(situation));
+}
+
+const struct help_topic help_topics[HELP_TOPIC_COUNT] = {
+    { "verbs", help_verbs },     { "plans", help_plans },       { "failures", help_failures },
+    { "caveats", help_caveats }, { "coverage", help_coverage },
+};
+
+static const struct help_topic *find_topic(const char *name)
+{
+    for (size_t i = 0; i < HELP_TOPIC_COUNT; i++)
+        if (strcmp(help_topics[i].name, name) == 0) return &help_topics[i];
+    return NULL;
+}
+
 /* ---- the commands ---- */
 
 void help_commands(FILE *file)
@@ -246,8 +288,8 @@ void help_commands(FILE *file)
 static int refuse_topic(const char *topic)
 {
     struct suggestion suggestion = suggestion_for(topic);
-    suggestion_consider(&suggestion, "verbs");
-    suggestion_consider(&suggestion, "plans");
+    for (size_t i = 0; i < HELP_TOPIC_COUNT; i++)
+        suggestion_consider(&suggestion, help_topics[i].name);
     for (size_t i = 0; i < subcommand_count; i++)
         suggestion_consider(&suggestion, subcommands[i].name);
     for (size_t i = 0; i < VERB_COUNT; i++) suggestion_consider(&suggestion, verb_rows[i].word);
@@ -255,15 +297,16 @@ static int refuse_topic(const char *topic)
         suggestion_consider(&suggestion, statement_rows[i].word);
 
     err_set(ERR_INPUT,
-            "unknown topic '%.64s'%s (expected verbs, plans, a command or a word of a plan)", topic,
-            suggestion.text);
+            "unknown topic '%.64s'%s (expected verbs, plans, failures, caveats, coverage, a "
+            "command or a word of a plan)",
+            topic, suggestion.text);
     return subcommand_fail("help");
 }
 
 const struct syntax help_syntax = {
-    "[verbs|plans|COMMAND|WORD]",
-    "List the commands, the verbs, or the statements and "
-    "expectations of plans, or describe a command, a verb or a statement.",
+    "[LIST|COMMAND|WORD]",
+    "List the commands, or describe a command, a verb or a statement. LIST is verbs, plans, "
+    "failures, caveats or coverage.",
     0,
     1,
     .examples = { "ringside help verbs", "ringside help partition", "ringside help sim" },
@@ -312,8 +355,7 @@ int help_main(int argc, char **argv)
 
     char *topic = argv[first]; /* NULL if there are no arguments */
     if (topic == NULL) help_commands(stdout);
-    else if (strcmp(topic, "verbs") == 0) help_verbs(stdout);
-    else if (strcmp(topic, "plans") == 0) help_plans(stdout);
+    else if (find_topic(topic) != NULL) find_topic(topic)->print(stdout);
     else if (subcommand_find(topic) != NULL) describe_command(subcommand_find(topic));
     else if (!describe_word(topic)) return refuse_topic(topic);
     return EXIT_OK;

@@ -1,11 +1,18 @@
-/* ctl/help.h - generates help from the tables of commands, verbs and plan statements. The documents
- * contain the same descriptions; tests/ctl/docs_test.c compares them. */
+/* ctl/help.h - generates help from the tables of commands, verbs and plan statements. The man page
+ * contains the same descriptions; tests/ctl/docs_test.c compares them. */
 #ifndef CTL_HELP_H
 #define CTL_HELP_H
 
 #include "fault/plan/plan.h"
 
 #include <stdio.h>
+
+/* The lists that `ringside help NAME` prints. */
+enum { HELP_TOPIC_COUNT = 5 };
+extern const struct help_topic {
+    const char *name;
+    void (*print)(FILE *file);
+} help_topics[HELP_TOPIC_COUNT];
 
 /* List all subcommands with their arguments. */
 void help_commands(FILE *file);

@@ -8,9 +8,9 @@
 #include <jansson.h>
 #include <string.h>
 
-#define SITUATION_ROW(name, word, needs) [REACHED_##name] = { word, needs },
+#define SITUATION_ROW(name, word, needs, text) [REACHED_##name] = { word, text, needs },
 static const struct {
-    const char *name;
+    const char *name, *text;
     uint64_t needs;
 } rows[SITUATION_END] = { SITUATION_LIST(SITUATION_ROW) };
 
@@ -19,6 +19,11 @@ static const situation_set ALL = ((situation_set)1 << SITUATION_END) - (1 << SIT
 const char *situation_name(enum situation situation)
 {
     return rows[situation].name;
+}
+
+const char *situation_text(enum situation situation)
+{
+    return rows[situation].text;
 }
 
 static situation_set situations_with(const struct node_traits *traits, uint64_t assumed)

@@ -1,6 +1,9 @@
 /* tests/ctl/help_test.c - the help of every subcommand, and suggestions for mistyped words. */
+#include "base/results/caveat.h"
+#include "base/results/failure.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/plan.h"
+#include "fault/random/situation.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 
@@ -105,6 +108,27 @@ static void every_statement_has_a_line_and_a_valid_example(void **state)
     free(list);
 }
 
+static void names_in_results_are_explained(void **state)
+{
+    UNUSED(state);
+    char *failures = xstrdup(RUN("help", "failures").out);
+    char *caveats = xstrdup(RUN("help", "caveats").out);
+    const char *coverage = RUN("help", "coverage").out;
+
+    for (enum failure_kind kind = FAILURE_NONE + 1; kind < FAILURE_KIND_COUNT; kind++)
+        assert_contains(failures, failure_name(kind));
+    for (size_t i = 0; i < CAVEAT_KIND_COUNT; i++) assert_contains(caveats, caveat_rows[i].id);
+    for (enum situation point = REACHED_NOTHING + 1; point < SITUATION_END; point++)
+        assert_contains(coverage, situation_name(point));
+    assert_contains(caveats, "\nslow-catch-up (warning)\n    a step needed more time");
+
+    assert_fits_columns(failures);
+    assert_fits_columns(caveats);
+    assert_fits_columns(coverage);
+    free(failures);
+    free(caveats);
+}
+
 static void value_of_an_option_is_not_a_request_for_help(void **state)
 {
     UNUSED(state);
@@ -135,6 +159,7 @@ int main(void)
         IN_SANDBOX(complete_help_begins_with_what_to_test),
         IN_SANDBOX(every_verb_has_a_line_and_a_valid_example),
         IN_SANDBOX(every_statement_has_a_line_and_a_valid_example),
+        IN_SANDBOX(names_in_results_are_explained),
         IN_SANDBOX(value_of_an_option_is_not_a_request_for_help),
         IN_SANDBOX(mistyped_words_get_a_suggestion),
     };
