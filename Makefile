@@ -122,6 +122,7 @@ $(OUT)/python: | $(OUT)
 check tests: test
 GOALS := $(patsubst check,test,$(patsubst tests,test,$(MAKECMDGOALS)))
 
+# SUITES=test-long measures the long tests.
 coverage:
 	+@scripts/coverage.sh $(BUILD)/coverage $(FOLDERS)
 
@@ -158,13 +159,14 @@ rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 pictures: all
 	@scripts/pictures.sh $(PROGRAM) docs/pictures
 
+# Regenerate the pictures of web pages. This needs Chromium and Emscripten.
 screenshot: all playground
 	@scripts/screenshot.sh $(PROGRAM) $(PLAYGROUND) docs/pictures
 
 bench: $(BENCH)
 	@$(BENCH) $(ARGS)
 
-# Run all benchmarks and update the table in docs/benchmarks.md. Use an idle machine.
+# Run all benchmarks and update the table in docs/benchmarks.md. Use an idle machine, with jq and gnuplot.
 benchmarks: $(BENCH)
 	@command -v jq >/dev/null && command -v gnuplot >/dev/null || \
 	    { echo "make benchmarks needs jq and gnuplot; type: sudo apt-get install jq gnuplot-nox" >&2; exit 1; }
@@ -174,6 +176,7 @@ benchmarks: $(BENCH)
 explore: $(EXPLORE)
 	@$(EXPLORE) $(ARGS)
 
+# FUZZ="plan wire" selects targets.
 fuzz: $(FUZZ_OUT)/ringside-fuzz
 	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
 

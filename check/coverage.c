@@ -223,7 +223,7 @@ void coverage_explain_missing(struct out *out, struct coverage coverage, state_s
         out_add(out,
                 hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
         coverage_name_members(out, hidden != 0 ? hidden : missing);
-        out_add(out, " (docs/server-scripts.md)");
+        out_add(out, " (docs/servers.md)");
         return;
     }
 

@@ -3,7 +3,10 @@
  * Always (IG1) after an ignored rule is broken, the run continues only if all logs still agree.
  *              Otherwise, the other rules would only report the consequences
  *        (IG2) a run ends at a failure whose ID is ignored, so that the consequences of a known bug
- *              are never reported as new failures. */
+ *              are never reported as new failures.
+ *
+ * --ignore acts while the run is going, and not on its verdict. Otherwise, a run could not
+ * continue past a rule, and an ignored failure would hide a wrong answer in the same run. */
 #ifndef CHECK_IGNORE_LIST_H
 #define CHECK_IGNORE_LIST_H
 

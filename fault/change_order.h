@@ -1,7 +1,9 @@
 /* fault/change_order.h - turns a command such as `remove leader` into a request to one peer.
  * Owns   the choice of the peer that gets the request, and the decision to send it again.
  * Leaves sending it to node/client/client.h, and executing it to node/core/membership.c.
- * Always (CHO1) a request is repeated only after a refusal, so it takes effect at most once. */
+ * Always (CHO1) a request is repeated only after a refusal, so it takes effect at most once.
+ *
+ * A change has no session, so a second copy could undo a later change. */
 #ifndef FAULT_CHANGE_ORDER_H
 #define FAULT_CHANGE_ORDER_H
 

@@ -1,6 +1,31 @@
 /* fault/execute.c - finds the peers and links that a command affects, and calls the cluster's
  * driver for each of them. For `pause`, this is change_process() in
- * cluster/live/control/live_execute.c or cluster/sim/sim_backend.c. */
+ * cluster/live/control/live_execute.c or cluster/sim/sim_backend.c.
+ *
+ * A switch over verbs or reasons keeps its `default` if the row decides the rest. Listing all
+ * cases would hide the few exceptions. A decision that each verb needs is a column of its row,
+ * or a case of `execute_command` or `scope_of`. `crash-points on` leaves no event of its own,
+ * because it changes nothing until a node reaches a point.
+ *
+ * To add a verb, such as `clock-jump 3s on 2`, which moves a peer's clock forward:
+ * 1. fault/command.h: add a row to `VERB_LIST`. Its flags say that the verb is a `FAULT`, is
+ *    executed `ON_PEERS` and `DISTURBS_CLOCK`. The next column says what repairs it, and the row
+ *    ends with its help.
+ * 2. fault/syntax/command_syntax.c: the row names the syntax of the arguments, such as `peers`.
+ *    If none fits, write a pair of functions like `parse_skew` and `print_skew`.
+ * 3. fault/execute.c: add a case to `execute_command`. For a new kind of fault on a peer, add a
+ *    value to `enum peer_fault`. The compiler then asks for it in the simulated and in the live
+ *    cluster.
+ * 4. Add a line with the verb to tests/fault/verb_rows_test.c and
+ *    tests/fault/fault_command_test.c, and run `make test TESTS="verb_rows fault_command
+ *    recorded_numbers help docs"`.
+ *
+ * If an argument ends the fault, as in `fail-disk off`, it is repaired `BY_OFF`, and needs a
+ * line in `turns_fault_off` (fault/command_describe.c). If it cannot work on users' nodes for a
+ * reason of its own, add that to fault/node_restrictions.c.
+ *
+ *
+ * If the fault can explain a stall, see check/stall/finding_kind.h. */
 #include "fault/execute.h"
 
 #include "fault/command_event.h"

@@ -1,5 +1,4 @@
-/* fault/node_restrictions.c - explains why a command does not work with a user's nodes.
- * docs/node-protocol.md has the same list. */
+/* fault/node_restrictions.c - explains why a command does not work with a user's nodes. */
 #include "fault/node_restrictions.h"
 
 #include "base/raft/crash_point.h"
@@ -127,7 +126,7 @@ static err_t check_declarations(const struct command *command, struct coverage c
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
     if (missing != 0 && program_has(coverage.program, USES_SCRIPT))
-        return err_set(ERR_INPUT, "%s (docs/server-scripts.md)", serve_reason(missing));
+        return err_set(ERR_INPUT, "%s (docs/servers.md)", serve_reason(missing));
     if (missing == STATE_BIT(SNAPSHOTS) && program_has(coverage.program, HAS_FIXED_FEATURES))
         return err_set(ERR_INPUT, "in part D, the lab's service decides when to take a snapshot");
     if (missing != 0 && program_has(coverage.program, HAS_FIXED_FEATURES))

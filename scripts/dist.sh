@@ -2,6 +2,8 @@
 # scripts/dist.sh PROGRAM FOLDER - write an archive to FOLDER with an installation of Ringside, and with all libraries
 # of PROGRAM except glibc. They stay shared libraries, so that users can replace them, as the LGPL requires. Run by
 # `make dist`.
+#
+# The archive links no library statically. Two of them must stay replaceable anyway, and one rule for all is simpler.
 set -eu
 umask 022
 program=$1 folder=$2

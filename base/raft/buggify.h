@@ -9,7 +9,11 @@
  * library, so Ringside tells the nodes to keep it silent while the plan requires progress.
  *
  * Owns   sets of points, and the syntax of --buggify.
- * Leaves the messages to host/node/protocol.h. */
+ * Leaves the messages to host/node/protocol.h.
+ *
+ * An adapter has two functions, because an option or a workaround must hold for a whole run.
+ * Each firing makes the next less likely, so that a run gets past it. Points stay silent while
+ * the plan requires progress, because excusing a failed step instead would hide real stalls. */
 #ifndef BASE_RAFT_BUGGIFY_H
 #define BASE_RAFT_BUGGIFY_H
 

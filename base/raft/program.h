@@ -53,7 +53,7 @@ enum program_capability {
     HAS_CHEAP_TURNS = 1 << 10,
     /* The user's code answers `init`, so a hint may ask for another declaration there. */
     DECLARES_TRAITS = 1 << 11,
-    /* A script passes the clients' requests on (docs/server-scripts.md). It answers even if the
+    /* A script passes the clients' requests on (docs/servers.md). It answers even if the
      * program is down, and has one refusal for all reasons. */
     USES_SCRIPT = 1 << 12,
     /* Its timers cannot follow Ringside's clock, so a busy machine disturbs it. */

@@ -3,7 +3,7 @@
  *
  * To add a reason, add a row here, and call caveat_add() in the code that knows the fact. That code
  * decides nothing. The row says what follows, and judge() in ctl/runner/summary.c applies it.
- * `make rewrite` copies this table to docs/results.md, and tests/ctl/runner/caveat_test.c demands
+ * `ringside help caveats` prints this table, and tests/ctl/runner/caveat_test.c demands
  * a correct and a broken program for each row. */
 #ifndef BASE_RESULTS_CAVEAT_KIND_H
 #define BASE_RESULTS_CAVEAT_KIND_H

@@ -1,5 +1,5 @@
 /* base/results/failure.h - the safety rules, and the other ways in which a run can fail.
- * Owns   their names and meanings, which docs/verdicts.md lists in the same words, and the facts
+ * Owns   their names and meanings, which `ringside help failures` lists, and the facts
  *        that --ignore and the last steps need.
  * Leaves the facts of one failure to base/results/violation.h, and how a failure of Ringside's own
  *        Raft is explained to replay/explain/causal_chain/chain_outline.h. */

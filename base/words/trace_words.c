@@ -1,5 +1,18 @@
 /* base/words/trace_words.c - the texts of all events. base/words/trace_text.c lists the names
- * that they can use. */
+ * that they can use.
+ *
+ * To add a kind of event:
+ * - base/events/trace_event.h: add a row to `TRACE_LIST`, below a comment that says what the
+ *   event means and which fields it has. The row says how traces, panes and explanations weigh
+ *   and merge the event. If no field has a fitting name, add a name to `struct trace_event`, and
+ *   to `find_field` in base/words/trace_text.c.
+ * - base/words/trace_words.c: add its text. The text names its values, as in `{last_index}`, and
+ *   marks the details that a narrow pane may omit (base/template.h). Choices nest at most two
+ *   deep. If you need more, add a clause, and choose it in `trace_clauses`.
+ *
+ * To reword an event or a violation, edit its text and run `make rewrite`. Tests name texts
+ * instead of quoting them, as in `<<VOTE_GRANTED other=2>>` (tests/harness/wording.h).
+ * scripts/reword.py finds tests that still quote one. */
 #include "base/words/trace_words.h"
 
 #include "base/events/state_member.h"

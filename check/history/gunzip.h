@@ -1,5 +1,7 @@
 /* check/history/gunzip.h - decompresses a file while it is read. The file can be a pipe.
- * Always (GZ1) damaged or truncated data is a read error, never an early end of the file. */
+ * Always (GZ1) damaged or truncated data is a read error, never an early end of the file.
+ *
+ * It uses inflate, because gzdopen silently drops a concatenated part whose start is damaged. */
 #ifndef CHECK_HISTORY_GUNZIP_H
 #define CHECK_HISTORY_GUNZIP_H
 

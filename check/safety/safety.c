@@ -1,5 +1,22 @@
 /* check/safety/safety.c - checks Raft's safety rules against trace events. It has one function for
- * each rule about terms, votes, commits and states. */
+ * each rule about terms, votes, commits and states.
+ *
+ * To add a safety rule:
+ * 1. base/results/failure.h: add a row to `FAILURE_LIST`. The compiler then asks for a row in
+ *    replay/explain/causal_chain/chain_outline.c, which says which events explain a violation of
+ *    our own Raft.
+ * 2. base/results/violation_reason.h: add a row to `VIOLATION_LIST` for each way to break the
+ *    rule, and a text for each to base/words/violation_words.c. Checkers report a row and its
+ *    numbers.
+ * 3. check/safety/safety.c: write the check, and add it to `checks` in `safety_check_event`. The
+ *    first check that calls `REPORT` decides the verdict. Checks also see users' nodes, whose
+ *    events have 0 for what a node has not reported. If the check must remember earlier events,
+ *    add members to the structs in check/safety/safety_internal.h.
+ * 4. check/coverage.c: say what a node must report for the check, so that a verdict can list the
+ *    rule as unchecked.
+ * 5. Add a row to "Rules that are not checked for nodes" in docs/verdicts.md. In
+ *    tests/check/safety_test.c, add events that break the rule, and unusual ones that keep it.
+ *    Run `make test TESTS="rule_rows safety recorded_numbers docs"`. */
 #include "check/safety/safety_internal.h"
 
 #include "base/events/state_member.h"

@@ -1,4 +1,10 @@
-/* check/stall/diagnosis.c - tries the causes of a stall in order. */
+/* check/stall/diagnosis.c - tries the causes of a stall in order.
+ *
+ * A diagnosis starts from the faults, because Ringside has injected them and knows their effect.
+ * It runs no experiments, because a live cluster cannot be run again. It may therefore
+ * name a real obstacle although another would also have stalled the plan. Only afterwards do
+ * `sim` and `grade` test the two causes that observation cannot prove: a wait, and a fault that
+ * Raft may survive. */
 #include "check/stall/diagnosis.h"
 
 #include "check/stall/causes.h"

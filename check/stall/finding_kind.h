@@ -1,6 +1,19 @@
 /* check/stall/finding_kind.h - the list of all things that can keep a cluster from making progress.
  * Leaves the facts of one finding to check/stall/finding.h, and the wording to
- *        check/stall/finding_words.h. */
+ *        check/stall/finding_words.h.
+ *
+ * To add a cause of a stall:
+ * - check/stall/finding_kind.h: add a row with its traits to `FINDING_LIST`.
+ * - check/stall/finding_words.c: add its text.
+ * - check/stall/causes.h: declare a function that recognizes it.
+ * - check/stall/causes_of_state.c: define the function, which calls `diagnosis_add`. If it needs
+ *   earlier events, use causes_of_behavior.c instead.
+ * - check/stall/diagnosis.c: add a row to `causes`. The order matters, because the first cause
+ *   that applies makes the sentence.
+ *
+ * Add a plan that stalls for this reason to tests/check/diagnosis_test.c. A step that a peer
+ * omits without any fault is instead a row of `expected_steps` in check/stall/omitted_step.c;
+ * `tests/mutants/stalls.py build/release/ringside` tests these on mutants. */
 #ifndef CHECK_STALL_FINDING_KIND_H
 #define CHECK_STALL_FINDING_KIND_H
 

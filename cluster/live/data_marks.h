@@ -2,10 +2,29 @@
  * mark for each of Ringside's own peers: how far its log is known to have come. If a peer's
  * directory is replaced with an older copy, nothing in that copy shows that it is outdated, but the
  * mark does.
- * Owns   the file's format, which docs/storage.md describes. It fits into a single sector, and
+ * Owns   the file's format, which is described below. It fits into a single sector, and
  *        keeps its length, so that a power failure cannot leave it half written.
  * Leaves opening and locking the file to cluster/live/data_directory.h, and using the marks to
- *        cluster/live/peer_stores.h. */
+ *        cluster/live/peer_stores.h.
+ *
+ * The file has 400 bytes, and numbers are little-endian:
+ *
+ *     offset  bytes   contents
+ *          0  8       a random number that is also in each Raft log; 0 for a user's program
+ *          8  2       the highest peer ID that was ever used
+ *         10  1       the owner: 0 is Ringside's own Raft, and 1 a user's program
+ *         11  1       a program's number of initial voters; 0 if unknown, or if the logs have it
+ *         12  63 * 4  the low 32 bits of each peer's mark
+ *        264  2       the format number, 1
+ *        266  63 * 2  the high 16 bits of each peer's mark
+ *        392  8       the XXH3 checksum (64 bits) of the bytes before it
+ *
+ * A peer's mark is the number of transactions that its log has synced, or 2^48 - 1 if the peer
+ * is banned. Every later format keeps the format number and the checksum in their places, so
+ * that Ringside can tell a newer file from a damaged one.
+ *
+ * Ringside also reads format 0, which has zeros at the offsets 10 and 11. A directory without
+ * this file belongs to a user's program if it has `peer-N/files`. */
 #ifndef CLUSTER_LIVE_DATA_MARKS_H
 #define CLUSTER_LIVE_DATA_MARKS_H
 

@@ -7,7 +7,10 @@
  * Always the journal does not influence a run unless that check fails.
  * All functions accept NULL, and then do nothing. The comparison ends for the rest of the run if an
  * entry is too large for the small segments, or if the operating system refuses a write. The
- * counter journal_writes shows how many writes were tested. */
+ * counter journal_writes shows how many writes were tested.
+ *
+ * Snapshots' files are not simulated. Every eighth seed runs the real journal, but only
+ * tests/node/storage/power_cut_test.c finds mistakes in how a snapshot is stored. */
 #ifndef CLUSTER_SIM_REAL_JOURNAL_H
 #define CLUSTER_SIM_REAL_JOURNAL_H
 

@@ -1,4 +1,8 @@
-/* ctl/grade/grade_suite.h - the tests of `ringside grade`: plans/course, and fixed seeds. */
+/* ctl/grade/grade_suite.h - the tests of `ringside grade`: plans/course, and fixed seeds.
+ *
+ * `grade` gives no points for its extra seeds. That would change students' scores, and fail slow
+ * labs that the course accepts. They are the seeds of `sim`, so that `sim` repeats a failure
+ * from its seed alone. */
 #ifndef CTL_GRADE_GRADE_SUITE_H
 #define CTL_GRADE_GRADE_SUITE_H
 

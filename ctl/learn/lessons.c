@@ -1,4 +1,32 @@
-/* ctl/learn/lessons.c - the table of lessons. */
+/* ctl/learn/lessons.c - the table of lessons.
+ *
+ * To add a lesson:
+ * - plans/lessons/NAME.plan: write a plan. Each `say` shows one lesson page, and stops the clock
+ *   while the user reads. The `with` statements below a `say` add directions to its page.
+ * - ctl/learn/lessons.c: embed the plan, and add a row with the lesson's title. The playground
+ *   simulates the same plan. If `make test
+ *   TESTS=playground:lessons_match_those_of_real_processes` finds a difference that you cannot
+ *   remove, set `needs_processes`.
+ *
+ * These directions can follow `with`:
+ * - `headline TEXT` states the page's point in at most 54 characters, without giving away an
+ *   answer; every page needs one
+ * - `question-headline TEXT` is a headline that stays above the `answer`, because it asks for it
+ * - `question TEXT` ends the text with a question, which the next page repeats
+ * - `choice TEXT`, `right-choice TEXT` offers up to four predictions; the next page explains the
+ *   right one
+ * - `answer TEXT` makes the page an exercise, whose answer the `a` key reveals
+ * - `web-text TEXT`, `web-question TEXT`, `web-answer TEXT` replaces a text that needs a
+ *   terminal on web pages
+ * - `selected-peer PEER` selects a peer
+ * - `watched-peer PEER` shows the repair of this follower's log
+ * - `letters "-ab"` labels peers 2 and 3 as (a) and (b)
+ * - `label TEXT` appears in the header
+ * - `hidden-logs` gives the room of the logs to the diagram, on slides and small screens
+ * - `commit-indexes` adds the commit index to the cards on web pages
+ *
+ * The last five hold for the rest of the plan, and usually stand below `cluster`. A user's plan
+ * may have longer texts (base/lesson_limits.h). */
 #include "ctl/learn/lessons.h"
 
 #include "base/exit_code.h"

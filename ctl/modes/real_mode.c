@@ -1,5 +1,11 @@
 /* ctl/modes/real_mode.c - the two modes of real time. Such a run cannot be repeated, so each job
- * saves all its evidence at once. */
+ * saves all its evidence at once.
+ *
+ * `run` does not retry an inconclusive run. A second run has another timing, so its success
+ * would hide a rare stall.
+ *
+ * Only `run` with Ringside's own Raft runs plans side by side without `--jobs`. A user's program
+ * may share ports or files, and `-v` and `--log` need one order. */
 #include "ctl/modes/real_mode.h"
 
 #include "base/process/interrupt.h"

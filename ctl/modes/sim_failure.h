@@ -9,7 +9,10 @@
  * Owns   the order in which a failure is explained.
  * Leaves the files to ctl/modes/sim_record.h, and the searches to ctl/modes/failure_search.h.
  * Always (FV1) a printed plan has failed in exactly that form
- *        (FV2) a node is called nondeterministic only if one plan and seed gave two results. */
+ *        (FV2) a node is called nondeterministic only if one plan and seed gave two results.
+ *
+ * A safety rule that shrinking finds does not change the exit code. The code and the list of
+ * failures describe the seeds, so they are the same with `--no-shrink`, and in every shard. */
 #ifndef CTL_MODES_SIM_FAILURE_H
 #define CTL_MODES_SIM_FAILURE_H
 

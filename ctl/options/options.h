@@ -1,7 +1,13 @@
 /* ctl/options/options.h - parses the command line of a subcommand from a table of options.
  * Owns   the format of the table, --help, --version, and the one-line error message for bad input.
  *        The tables are constant, so completion and the man page also read them.
- * Leaves options that several subcommands share to ctl/options/shared_options.h. */
+ * Leaves options that several subcommands share to ctl/options/shared_options.h.
+ *
+ * To add an option, add a row to its subcommand's table, such as the one in ctl/sim.c. With a
+ * `brief` text, it is also on the one screen of -h. Options of several subcommands are in
+ * ctl/options/shared_options.c and ctl/runner/test_options.c. A test demands that the man page
+ * also describes the option. An option for output needs a `signature`, which says how its files
+ * begin. An option of the runner acts through test_options_loop(). */
 #ifndef CTL_OPTIONS_OPTIONS_H
 #define CTL_OPTIONS_OPTIONS_H
 

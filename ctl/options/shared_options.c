@@ -127,14 +127,15 @@ const struct option_row node_option_rows[] = {
       "default)",
       .brief = "test the lab only up to PART: A, B, C or D",
       PARSES(shared_options, program.part, parse_part) },
-    { "go", 0, "DIR", "build the Go node or adapter in DIR, and run it as each peer (docs/go.md)",
+    { "go", 0, "DIR",
+      "build the Go node or adapter in DIR, and run it as each peer (docs/testing-a-library.md)",
       .brief = "test a node in Go, or a Go library", .expects = "a folder", .is_input = true,
       .parse = parse_go, .offer = OFFER_FILES },
     { "go-args", 0, "WORDS", "pass WORDS to that program as its arguments", .is_input = true,
       SETS_TEXT(shared_options, program.arguments) },
     { "declare", 0, "LIST",
       "make declarations for a node that cannot, such as election_timeout_ms=3000,syncs "
-      "(docs/unmodified-nodes.md)",
+      "(docs/your-own-raft.md)",
       PARSES(shared_options, program.declarations, parse_declarations) },
     { 0 },
 };

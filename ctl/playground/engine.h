@@ -18,7 +18,15 @@
  *                          `step`, go 1 or -1 events further. With `position`, show that event,
  *                          and the entry at `index`
  *     explain {position}   the steps that explain what has happened there
- * A reply with an `error` has changed nothing. */
+ * A reply with an `error` has changed nothing.
+ *
+ * Each action simulates the plan again from its start. The simulator then needs no way to save
+ * its state, and the plan is always the whole truth. The engine runs in a worker, because
+ * nothing else can stop a plan from a hostile link.
+ *
+ * `V` times out all followers, instead of the dashboard's two or three. The dashboard holds each
+ * vote request, and delivers them in an order that makes a tie. That would add dozens of lines
+ * to the visitor's plan. Candidates that all vote for themselves need one line. */
 #ifndef CTL_PLAYGROUND_ENGINE_H
 #define CTL_PLAYGROUND_ENGINE_H
 

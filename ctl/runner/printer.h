@@ -4,7 +4,11 @@
  *        base/tap_output.h.
  * Always TAP and -v have every line of the default text, in the same order. They only add steps,
  *        fields and notes, through tap_detail(). An answer that stands among the steps is not
- *        repeated. */
+ *        repeated.
+ *
+ * A pipe gets unwrapped sentences, so that `grep FAIL` shows the whole cause. A verdict gives no
+ * advice that names only one of several possible causes. It does name a missing declaration that
+ * could make a correct node fail. */
 #ifndef CTL_RUNNER_PRINTER_H
 #define CTL_RUNNER_PRINTER_H
 

@@ -1,6 +1,6 @@
 package main
 
-// The adapter works around the bugs of version 3.4.23 that docs/bugs.md lists. Each workaround has a buggify
+// The adapter works around the bugs of version 3.4.23 that README.md lists. Each workaround has a buggify
 // point, which drops it.
 
 import (

@@ -1,4 +1,4 @@
-// This adapter tests hashicorp/raft with its TCP transport, BoltDB and snapshot files (docs/go.md):
+// This adapter tests hashicorp/raft with its TCP transport, BoltDB and snapshot files (docs/testing-a-library.md):
 //
 //	ringside sim --go examples/hashicorp-raft --seeds 1..100 --all
 package main

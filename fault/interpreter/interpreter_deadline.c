@@ -1,6 +1,14 @@
 /* fault/interpreter/interpreter_deadline.c - decides how long a step waits for the cluster.
  * Progress can renew a deadline, a livelock ends the wait before it, and the trial runs of the
- * shrinker have shorter ones. */
+ * shrinker have shorter ones.
+ *
+ * Progress cannot renew a deadline for more than ten minutes. Under a load, a follower can
+ * advance forever and never arrive.
+ *
+ * If we cannot see whether a follower is catching up, `sim` assumes so for three heartbeats for
+ * each operation so far, which is enough to go back through the whole log, and forward again. In
+ * real time, you would have to wait that long, so `run` at most doubles the deadline unless it
+ * sees the index of a lagging follower move. */
 #include "fault/interpreter/interpreter_internal.h"
 
 #include "base/raft/time_scale.h"

@@ -1,4 +1,7 @@
-/* fault/plan/comparison.c - parses and prints comparisons, and says what they demand. */
+/* fault/plan/comparison.c - parses and prints comparisons, and says what they demand.
+ *
+ * Counts of messages have `from` and `to`. With `on 1 > 2`, the sign `>` would be a link and a
+ * comparison in one line. */
 #include "fault/plan/comparison.h"
 
 #include "base/suggestion.h"

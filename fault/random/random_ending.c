@@ -1,6 +1,9 @@
 /* fault/random/random_ending.c - generates the liveness phase. If the members have changed, it
  * first asks for certain voters. Then it draws endings: lasting faults despite which every correct
- * Raft with the needed traits makes progress (RP2). At last, all peers must agree. */
+ * Raft with the needed traits makes progress (RP2). At last, all peers must agree.
+ *
+ * A node that restarts its timer for every vote request fails. Some libraries do so for any
+ * newer term. Without pre-vote, one stale node with a fast clock then blocks all elections. */
 #include "fault/random/plan_generator.h"
 
 /* ---- expectations ---- */

@@ -1,5 +1,13 @@
 /* fault/random/random_plan.c - chooses a plan's traits and settings, and generates its safety
- * phase. */
+ * phase.
+ *
+ * No kind of random plan replaces the others. Scripted elections need control of the clocks, so
+ * leases and `grade` cannot have them. Swarms find bugs in sessions sooner, but their next
+ * snapshot or election ends many stalls before a plan expects progress. Old messages cannot
+ * occur on ordered links.
+ *
+ * A scenario stays only if some known bug is found sooner with it. To find out, compare the
+ * seeds that contain it with the others. */
 #include "fault/random/random_plan.h"
 
 #include "base/memory_check.h"

@@ -1,6 +1,14 @@
 /* fault/random/random_server.c - generates safety phases for unmodified servers. Their plans are
  * few and slow, and Ringside sees none of their events. So each of these phases creates one
- * situation on purpose, and the seeds take turns instead of leaving them to chance. */
+ * situation on purpose, and the seeds take turns instead of leaving them to chance.
+ *
+ * Fifteen consecutive seeds cover each kind of plan. By the seed modulo 15, these are:
+ * - 1, 7, 10, 12, 14: kills, partitions, pauses, snapshots and changes together, under full load
+ * - 2, 6: a power cut right after a write to slow disks
+ * - 3, 13: peers leave and return
+ * - 8: a leader that is cut off is asked to remove two peers, one after the other
+ * - 4, 9: a peer misses many writes or large ones, and is then needed for a majority
+ * - 0, 5, 11: mixed faults */
 #include "fault/random/plan_generator.h"
 
 #include "base/events/state_member.h"

@@ -4,7 +4,11 @@
  *        fault/syntax/line_parser.h, and peers to fault/syntax/selector_syntax.h.
  * Always (CO1) parsing the output of command_print returns the same command
  *        (CO2) a line that does not parse changes nothing; the error contains the column, what was
- *              found and what was expected. */
+ *              found and what was expected.
+ *
+ * The syntax is below the verbs' execution. Events and errors quote commands, so fault/ calls
+ * fault/syntax/, and never the reverse. The syntax takes only types and `VERB_LIST` from
+ * fault/command.h. Putting it on top would separate each parse function from its print function. */
 #ifndef FAULT_SYNTAX_COMMAND_SYNTAX_H
 #define FAULT_SYNTAX_COMMAND_SYNTAX_H
 

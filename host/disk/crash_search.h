@@ -17,7 +17,14 @@
  *        (CX2) a crash leaves only what a real kill or power cut could leave
  *        (CX3) a run has few crashes, and a store that writes several times for each commit could
  *              spend all of them on its first points, each time in another context. So only half
- *              of them may repeat a point, and each later `crash-points on` keeps a share. */
+ *              of them may repeat a point, and each later `crash-points on` keeps a share.
+ *
+ * One run covers many crash points. A rerun for each point, as in SQLite's tests, finds fewer
+ * bugs in more time.
+ *
+ * `kill ... before-write` picks its operation at random. Unlike `crash-points`, it also works in
+ * real time, and it leaves unsynced data behind for a later power cut, which finds a missing sync
+ * at the start. */
 #ifndef HOST_DISK_CRASH_SEARCH_H
 #define HOST_DISK_CRASH_SEARCH_H
 

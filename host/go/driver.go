@@ -1,6 +1,9 @@
 package ringside
 
 // This file runs a node in virtual or in real time.
+//
+// A library restarts in a new process. Its globals and file locks would survive a reset, and a callback for cleanup
+// would let it flush its files after a kill.
 
 import (
 	"runtime"

@@ -1,9 +1,27 @@
-// Package ringside connects a Raft library to Ringside (docs/go.md). It provides the node protocol, calls
+// Package ringside connects a Raft library to Ringside (docs/testing-a-library.md). It provides the node protocol, calls
 // between peers, state reports and a key-value store.
 //
 // An adapter is an ordinary Go program with goroutines, timers and files, whose main function calls Main.
 // `ringside sim --go DIR` builds it so that only one goroutine runs at a time. No goroutine is preempted inside
 // this package, so its types need no locks.
+//
+// # Limits
+//
+//   - net/http is not supported. The node ends if it starts a server, or uses a client without your own Transport.
+//     Only http.ListenAndServe blocks instead, because it usually serves a profiler.
+//   - You get an error and a warning if you connect outside the simulated network, look up anything but a host, or
+//     ask for a socket's file descriptor.
+//   - UDP and Dialer.DialTCP open real sockets, which no fault reaches. If you call them through an interface, you
+//     get no warning.
+//   - Writes to a connection never block, even with net.Pipe. A pipe never returns io.ErrClosedPipe, and a UNIX
+//     socket is not a *net.UnixConn.
+//   - Ringside cannot see the RPCs inside a connection, so diagrams and explanations of stalls have fewer details.
+//   - Some file operations take no virtual time, so Ringside misses races that need them to be slow. These are
+//     reads, access to mapped memory, and all operations while the node starts. They also include writes by the
+//     standard library, except through bufio, fmt, io, encoding/binary and encoding/json.
+//   - The node ends if a send or a receive through reflect.Value blocks.
+//   - Ringside ignores the seed of a random generator that is created before Main, unless your adapter creates it
+//     from a constant.
 package ringside
 
 import (

@@ -6,7 +6,12 @@
  *     append_entries term=2 prev_log_index=4 entries=[2 items]
  *
  * Owns   what is left out: the envelope, the elements of arrays, and the ends of long texts.
- * Always (EX1) no member is renamed or derived, and each cut is marked with "...". */
+ * Always (EX1) no member is renamed or derived, and each cut is marked with "...".
+ *
+ * A step that is rebuilt from translated events can be false, such as an answer to the wrong
+ * request. So the recording holds an excerpt of each line, although that makes it larger.
+ * Offsets into the log of messages would not work, because `run` has no such log. Every tick is
+ * called `wakes up`, because only the node knows whether a timer or a sync has ended. */
 #ifndef HOST_NODE_EXCERPT_H
 #define HOST_NODE_EXCERPT_H
 

@@ -4,8 +4,17 @@
  * a run, a seed would have several verdicts, and the program would seem to be nondeterministic. So
  * races are collected beside the run, and nothing that repeats or compares runs looks at them.
  *
- * Owns   the list, which has each pair of lines once, and its JSON (docs/node-protocol.md).
- * Leaves the verdict to ctl/runner/races.h. */
+ * Owns   the list, which has each pair of lines once, and its JSON.
+ * Leaves the verdict to ctl/runner/races.h.
+ *
+ * A node with a race detector reports each race to `ringside`, before `idle`:
+ *
+ *     {"type":"race","race":{"text":"vote writes memory that poll reads","functions":"poll vote",
+ *      "lines":"a.go:7 a.go:9","stacks":["vote (a.go:9)","poll (a.go:7)"]}}
+ *
+ * A race is identified by `functions` and `lines`, so the node sorts the two names in each. If
+ * it cannot continue, it sends an `idle` with a `failure` instead, and adds the functions, as in
+ * "race":"poll vote". */
 #ifndef HOST_NODE_RACE_LIST_H
 #define HOST_NODE_RACE_LIST_H
 

@@ -1,4 +1,12 @@
-/* host/preload/overlap.c - stops single threads, for a holdup or for a slow sync. */
+/* host/preload/overlap.c - stops single threads, for a holdup or for a slow sync.
+ *
+ * A thread can be held up before it reads a message, in a sync, after a write, and in these
+ * places:
+ * - C, C++: after an unlock, and after `fflush`
+ * - Python: after `Lock.release` in 3.11, but not in 3.14; tasks switch at an `await`
+ * - JavaScript, Ruby: none; an awaited file call lets other handlers run
+ * - Java, Rust: none while a lock is free, so log a line where you suspect a race
+ * - Go: wherever goroutines synchronize; a long holdup only while it has no lock */
 #include "host/preload/overlap.h"
 
 #include "host/preload/real.h"

@@ -27,7 +27,7 @@ err_t reporter_declare(struct reporter *reporter, state_set declarations)
     if (config->voters == config->peers || (declarations & STATE_ANY_CHANGES)) return ERR_OK;
 
     const char *reason = config->is_polled
-                             ? "serve() has no `add_member` (docs/server-scripts.md)"
+                             ? "serve() has no `add_member` (docs/servers.md)"
                              : "its init_ok declares no membership changes (docs/node-protocol.md)";
     return err_set(ERR_INPUT, "does not support `voters %u`: %s", config->voters, reason);
 }

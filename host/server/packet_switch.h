@@ -4,7 +4,10 @@
  *        host/node/bridge.h.
  * Always -     a peer's network outlives its processes. So the kernel closes and refuses
  *              connections after a kill, and acknowledges data during a pause
- *        (PW2) nothing leaves or reaches a peer after its control page shows a power cut. */
+ *        (PW2) nothing leaves or reaches a peer after its control page shows a power cut.
+ *
+ * Links carry IP packets, because a proxy collides with servers that bind 0.0.0.0, and changes
+ * the addresses that they see. */
 #ifndef HOST_SERVER_PACKET_SWITCH_H
 #define HOST_SERVER_PACKET_SWITCH_H
 

@@ -1,4 +1,4 @@
-"""Connect an unmodified server to `ringside --server`. See docs/server-scripts.md.
+"""Connect an unmodified server to `ringside --server`. See docs/servers.md.
 
 Ringside contains this file, and puts it on the PYTHONPATH of your command.
 """

@@ -1,5 +1,18 @@
 /* node/bugs/bug.c - the table of bugs. Each row names the wrong functions, the correct ones and the
- * plan. */
+ * plan.
+ *
+ * To add a bug:
+ * - node/bugs/wrong_rules.c and wrong_rules.h: write a wrong version of one of the Raft rules in
+ *   node/core/rules.c. If the bug is in the event loop instead, use wrong_event_loop.c and
+ *   wrong_event_loop.h. Rules for the features of the thesis go into wrong_thesis_rules.c.
+ * - node/bugs/bug.c: add a row to `bugs`. A macro such as `WITH_RULE` names the wrong function.
+ *   `.needs` lists the settings without which it never runs.
+ * - node/bugs/stories.txt: describe the bug and cite its source.
+ *
+ * In tests/replay/explain/chain_bugs_test.c, name the rule that its explanation must blame.
+ *
+ * Add a plan that shows the bug to plans/bugs/, with the command in its first line. Also add a
+ * row to tests/node/bugs/bug_test.c or a test to tests/node/bugs/bug_event_loop_test.c. */
 #include "node/bugs/bug.h"
 
 #include "base/err.h"

@@ -1,5 +1,11 @@
 /* node/client/client.c - sends operations to the cluster and retries them. Each outstanding
- * operation has a slot. The request number in a reply identifies the slot. */
+ * operation has a slot. The request number in a reply identifies the slot.
+ *
+ * A client tries every peer before it retries one. A peer that is cut off with the old leader
+ * keeps pointing to it, so a client that always followed hints would never reach the majority.
+ *
+ * Simulated clients do not back off, because they would miss a new leader's first moments, which
+ * many bugs need. */
 #include "node/client/client.h"
 
 #include "base/raft/time_scale.h"

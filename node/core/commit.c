@@ -1,5 +1,8 @@
 /* node/core/commit.c - moves the commit index [R §5.3, §5.4.2]. Two functions in node/core/rules.c
- * decide which entries are committed: `leader_commit_index` and `follower_commit_index`. */
+ * decide which entries are committed: `leader_commit_index` and `follower_commit_index`.
+ *
+ * A commit is announced with the next entries, or after a short delay. Announcing it at once
+ * would double the RPCs of a single write, and the lab's tests count them. */
 #include "node/core/internal.h"
 
 void set_commit_index(struct raft *raft, struct update *update, uint64_t index,

@@ -1,4 +1,8 @@
-/* node/network/link_faults.c - decides what happens to each message, and when it is delivered. */
+/* node/network/link_faults.c - decides what happens to each message, and when it is delivered.
+ *
+ * A link keeps its faults for kinds of messages in a short list, beside its general rule. A rule
+ * for each kind would not cover a node's own types, and code that asks whether a link is cut
+ * would have to look at all of them. */
 #include "node/network/link_faults.h"
 
 #include "base/raft/raft_types.h"

@@ -2,7 +2,10 @@
  * enough to find damage, because readers ignore a page's free space and the list of free pages. The
  * next writer trusts both.
  * Owns   the description of LMDB's file format (data version 1), which lmdb.h does not export.
- * Leaves keys and values to database_survey() in node/storage/database.h. */
+ * Leaves keys and values to database_survey() in node/storage/database.h.
+ *
+ * We check LMDB's pages, and catch its signals. LMDB has no checksums and no function that
+ * verifies a file, but a peer must report damage instead of crashing or copying it. */
 #ifndef NODE_STORAGE_DATABASE_LAYOUT_H
 #define NODE_STORAGE_DATABASE_LAYOUT_H
 

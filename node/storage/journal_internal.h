@@ -12,7 +12,9 @@
  * The header page contains the number of the last complete transaction. This number is written
  * after the transaction, without a sync. If that transaction is unreadable, the file is damaged. If
  * a later transaction is unreadable and no other follows it, we assume that a crash has interrupted
- * its write, so that nothing depends on it. */
+ * its write, so that nothing depends on it.
+ *
+ * In an entry, the operations have fixed numbers: put is 0, get 1, del 2, append 3 and cas 4. */
 #ifndef NODE_STORAGE_JOURNAL_INTERNAL_H
 #define NODE_STORAGE_JOURNAL_INTERNAL_H
 

@@ -4,7 +4,12 @@
  *        One is the current snapshot. The others are being written, received or sent, or are empty.
  *        Also owns the thread that writes them.
  * Leaves their format to node/storage/snapshot_file.h.
- * Always (SS1) a file is not overwritten while it is the current snapshot or is being sent. */
+ * Always (SS1) a file is not overwritten while it is the current snapshot or is being sent.
+ *
+ * A snapshot never changes. Each is a copy of the previous one with the changes applied, so it
+ * can be sent while the next is written. To pay for the copy, the log may grow to half the size
+ * of the state. Snapshots go through the page cache, because `O_DIRECT` slows other processes'
+ * syncs. */
 #ifndef NODE_STORAGE_SNAPSHOT_STORE_H
 #define NODE_STORAGE_SNAPSHOT_STORE_H
 

@@ -32,7 +32,9 @@
  *              tests/replay/record/recorded_numbers.txt lists them all
  *        (RF1) a record grows only at its end. A field that a file lacks is 0
  *        (RF2) a reader skips the sections and fields that it does not know, and hides such events.
- *              So an addition must not change the meaning of what is already there. */
+ *              So an addition must not change the meaning of what is already there.
+ *
+ * CBOR or protobuf would add a second format, because older files must be read anyway. */
 #ifndef REPLAY_FORMAT_RECORDING_FORMAT_H
 #define REPLAY_FORMAT_RECORDING_FORMAT_H
 

@@ -1,4 +1,7 @@
-/* replay/record/reader.c - reads all pages first, and then the trace events that led to them. */
+/* replay/record/reader.c - reads all pages first, and then the trace events that led to them.
+ *
+ * Real time breaks ties. While the cluster clock stands, whole conversations share one
+ * timestamp, and no ranking of their kinds of events can order them. */
 #include "replay/record/reader.h"
 
 #include "replay/record/apply_event.h"

@@ -1,6 +1,6 @@
 /* tests/check/rule_rows_test.c - each safety rule has all that verdicts and explanations need.
  * There is one test for each rule in FAILURE_LIST, so a new rule fails here until nothing is
- * missing. tests/ctl/docs_test.c compares the rules with docs/verdicts.md. */
+ * missing. */
 #include "base/results/violation.h"
 #include "base/words/violation_words.h"
 #include "check/coverage.h"

@@ -1,5 +1,5 @@
 /* tests/compatibility/compatibility_test.c - files of each version still work
- * (docs/compatibility.md). If a test fails, fix the program; never change a sample. */
+ * (docs/install.md). If a test fails, fix the program; never change a sample. */
 #include "ctl/client/control_client.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"

@@ -1,5 +1,5 @@
 /* tests/compatibility/recordings_test.c - the recordings of each version still open
- * (docs/compatibility.md). If a test fails, fix the program; never change a sample or its facts. */
+ * (docs/install.md). If a test fails, fix the program; never change a sample or its facts. */
 #include "base/rng.h"
 #include "fault/plan/plan.h"
 #include "replay/format/recording_format.h"

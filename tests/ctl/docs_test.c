@@ -4,8 +4,6 @@
 #include "base/events/trace_event.h"
 #include "base/raft/preset.h"
 #include "base/raft/raft_types.h"
-#include "base/results/caveat.h"
-#include "base/results/failure.h"
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_server.h"
 #include "ctl/help.h"
@@ -35,7 +33,6 @@ static char *help_text(void (*help)(FILE *))
 struct markup {
     const char *comment_start, *table_start, *table_end;
 };
-static const struct markup markdown = { "<!-- ", " -->\n```\n", "```\n" };
 static const struct markup man_page = { ".\\\" ", "\n.Bd -literal\n", ".Ed\n" };
 
 /* Check that a document has the current table below the marker that names its source. */
@@ -76,25 +73,7 @@ static void documents_list_every_verb(void **state)
 {
     UNUSED(state);
     char *text = help_text(print_verbs);
-    assert_generated("docs/commands.md", &markdown, "ringside help VERB", text);
     assert_generated("docs/ringside.1", &man_page, "ringside help VERB", text);
-    free(text);
-}
-
-static void print_caveats(FILE *file)
-{
-    fprintf(file, "| ID | consequence | meaning |\n| --- | --- | --- |");
-    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KIND_COUNT; row++)
-        fprintf(file, "\n| `%s` | %s | %s |", row->id, consequence_names[row->consequence],
-                row->text);
-}
-
-static void documents_list_every_caveat(void **state)
-{
-    UNUSED(state);
-    static const struct markup table = { "<!-- ", " -->\n", "\n\n" };
-    char *text = help_text(print_caveats);
-    assert_generated("docs/results.md", &table, "base/results/caveat_kind.h", text);
     free(text);
 }
 
@@ -102,7 +81,6 @@ static void documents_describe_the_plan_language(void **state)
 {
     UNUSED(state);
     char *text = help_text(print_statements);
-    assert_generated("docs/plan-reference.md", &markdown, "ringside help STATEMENT", text);
     assert_generated("docs/ringside.1", &man_page, "ringside help STATEMENT", text);
     free(text);
 }
@@ -253,26 +231,12 @@ static void documents_name_every_preset_and_topic(void **state)
     free(commands);
 }
 
-/* docs/verdicts.md describes each invariant and failure in the same words as the code. */
-static void documents_list_every_invariant_and_failure(void **state)
-{
-    UNUSED(state);
-    char *verdicts = file_read_text("docs/verdicts.md");
-    for (enum failure_kind kind = FAILURE_NONE + 1; kind < FAILURE_KIND_COUNT; kind++) {
-        char row[256];
-        snprintf(row, sizeof(row), "| %s | %s | %s |", failure_name(kind), failure_title(kind),
-                 failure_text(kind));
-        if (strstr(verdicts, row) == NULL) fail_msg("docs/verdicts.md lacks this row: %s", row);
-    }
-    free(verdicts);
-}
-
 /* Every link between documents points to an existing file that `make install` copies. The two pages
  * that explain the code may also link to its files. */
 static void links_between_documents_work(void **state)
 {
     UNUSED(state);
-    assert_int_equal(system("cd docs && for file in ../*.md *.md; do"
+    assert_int_equal(system("cd docs && for file in ../*.md *.md ../examples/*/*.md; do"
                             " allowed='^([^/]*[.]md|LICENSE|docs|examples|host/go|plans)(/|$)';"
                             " case $file in code.md | shared-memory.md) allowed='^[a-zA-Z]';; esac;"
                             " for link in $(grep -o '](\\([^)#:]*\\)[#)]' $file | tr -d '](#)'); do"
@@ -287,7 +251,7 @@ static void links_to_sections_work(void **state)
 {
     UNUSED(state);
     assert_int_equal(
-        system("for file in *.md docs/*.md; do"
+        system("for file in *.md docs/*.md examples/*/*.md; do"
                " for link in $(grep -o '](\\([^):]*#[^)]*\\))' $file | tr -d ']()'); do"
                "  page=$(dirname $file)/${link%#*}; [ -f $page ] || page=$file;"
                "  sed -n 's/^##* //p' $page | tr 'A-Z ' 'a-z-' | tr -cd 'a-z0-9_\\n-' |"
@@ -327,8 +291,17 @@ static void debian_package_has_every_library(void **state)
 static void index_lists_every_document(void **state)
 {
     UNUSED(state);
-    assert_int_equal(system("cd docs && for file in [a-z]*.md; do grep -qF \"($file)\" README.md ||"
-                            " { echo docs/README.md: $file; exit 1; }; done"),
+    assert_int_equal(system("cd docs && for file in [a-z]*.md; do grep -qF \"(docs/$file)\""
+                            " ../README.md || { echo README.md: $file; exit 1; }; done"),
+                     0);
+}
+
+static void pages_that_messages_name_exist(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(system("pages=$(grep -rIhoE 'docs/[a-z-]+[.]md' base shm node host check fault"
+                            " cluster replay viz ctl docs examples plans scripts .ci Makefile |"
+                            " sort -u) && [ -n \"$pages\" ] && ls $pages >/dev/null"),
                      0);
 }
 
@@ -336,17 +309,16 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(documents_list_every_verb),
-        cmocka_unit_test(documents_list_every_caveat),
         cmocka_unit_test(documents_describe_the_plan_language),
         cmocka_unit_test(man_page_lists_the_options_of_each_command),
         cmocka_unit_test(man_page_describes_every_option),
         cmocka_unit_test(documents_name_every_preset_and_topic),
-        cmocka_unit_test(documents_list_every_invariant_and_failure),
         cmocka_unit_test(links_between_documents_work),
         cmocka_unit_test(links_to_sections_work),
         cmocka_unit_test(named_paths_exist),
         cmocka_unit_test(debian_package_has_every_library),
         cmocka_unit_test(index_lists_every_document),
+        cmocka_unit_test(pages_that_messages_name_exist),
         cmocka_unit_test(control_socket_is_documented),
         cmocka_unit_test(members_of_status_are_documented),
         cmocka_unit_test(pictures_match_the_program),

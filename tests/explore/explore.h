@@ -14,7 +14,14 @@
  * ids; only the fingerprints do not depend on ids. The paths need about 4 bytes for each state.
  * States are numbered in the order in which they are found. For each state, in that order, the
  * trace records the number of new children and the events that led to them. That is enough to find
- * the parent of each state. */
+ * the parent of each state.
+ *
+ * The search has no time, so changes never time out, and a follower grants pre-votes although it
+ * has a leader. It leaves joint configurations, `demote`, transfers, check-quorum and fast reads
+ * to `sim`. A state holds at most 9 entries, 15 terms and 8 configurations. States are compared
+ * by 64-bit hashes, which could collide. A written plan may pass if it has events that `sim`
+ * cannot repeat exactly; comments mark them. If the search runs out of memory or is interrupted,
+ * it names the last complete depth and exits with 1. */
 #ifndef TESTS_EXPLORE_EXPLORE_H
 #define TESTS_EXPLORE_EXPLORE_H
 

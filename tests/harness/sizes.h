@@ -15,7 +15,10 @@
  * tests for it. A program that does not include this header has only short tests.
  *
  * The script selects the tests by setting the environment variable SHORT, MEDIUM or LONG. If you
- * start a program by hand, it runs its short and medium tests. */
+ * start a program by hand, it runs its short and medium tests.
+ *
+ * Only group_run (tests/harness/group.h) obeys the sizes. A test is killed after 115 seconds,
+ * after 600 with sanitizers, and after 900 if it is long. */
 #ifndef TESTS_HARNESS_SIZES_H
 #define TESTS_HARNESS_SIZES_H
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # tests/harness/with_slurm.sh COMMAND... - run COMMAND beside a real Slurm with the nodes n1 and n2. Needs root.
+# With slurm-wlm and iproute2, this tests campaigns: ENGINE=slurm tests/harness/with_slurm.sh tests/host/campaign.sh
 set -eu
 
 # In these namespaces, Slurm has only loopback, and its daemons and files end with this script.

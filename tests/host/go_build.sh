@@ -114,7 +114,7 @@ beside_library() {
         'func main() { ringside.Main(nil, func(*ringside.Node) ringside.Adapter { panic("from the " + myraft.Name) }) }'
     ! (cd myraft && go list -deps ./...) >out 2>&1 || fail 'Go finds the package ringside without help'
 
-    sed -n "/^module /,/^replace ringside/{s|/usr/local/share/ringside|$root|;p}" "$root/docs/go.md" >myraft/adapter/go.mod
+    sed -n "/^module /,/^replace ringside/{s|/usr/local/share/ringside|$root|;p}" "$root/docs/testing-a-library.md" >myraft/adapter/go.mod
     (export CGO_ENABLED=0; cd myraft && go vet ./... && cd adapter && go vet ./...) >out 2>&1 || fail 'go vet fails'
     fails --go myraft/adapter
     says 'from the library'

@@ -1,5 +1,5 @@
 #!/bin/sh
-# tests/host/libraries.sh - run the adapters in examples/, and reproduce the findings of docs/bugs.md.
+# tests/host/libraries.sh - run the adapters in examples/, and reproduce the findings of their READMEs.
 # Needs Go and the packages that the page lists. Run by `make test-long`.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 . tests/harness/wording.sh

@@ -52,8 +52,6 @@ server_layout() {
 
 readme() {
     needs_go
-    needs_namespaces
-    needs_package etcd-server
     needs_version libraft-dev 0.15
     is_current README.md
     cp README.md "$work/out"

@@ -2,7 +2,24 @@
 """Change one thing at a time in examples/raft.py and tests/course, and run seeds on each of these mutants.
 
 Seeds must find each mutant, unless survivors.txt says why they cannot. Run by `make mutants`. A run continues
-where the last one has stopped, unless Ringside or the mutant has changed.
+where the last one has stopped, unless Ringside or the mutant has changed. Its results are in
+build/mutants/results.jsonl, and a full run takes 15 to 45 minutes of CPU time.
+
+    make mutants ARGS="'raft.go call:'"            # only those whose names contain this text
+    make mutants ARGS="--show 'votes.add(src)'"    # write the program, and print a command that runs it
+
+A change deletes a statement or one target of an assignment, fixes a condition or one of its operands, alters a
+comparison, moves a 0 or 1 by one, flips a Boolean, replaces `min` or `max` with an argument, or calls a function
+without its `go`. A name has the file, the function and the change: `raft.py on_vote: self.votes.add(src) =>
+deleted`.
+
+The run also fails if a seed finds a listed mutant, or if a seed that finds a mutant also fails without the change.
+Listed mutants get only four seeds, unless you add --search-listed.
+
+Without `ARGS`, the run also checks the last steps of the verdicts. It replays each step of a mutant of
+examples/raft.py in the original, and so knows at which steps the two differ. It fails unless such a step is shown
+for 90% of the broken rules. It also compares every step with the log of messages, or with a lab's own output.
+tests/mutants/true_steps.py does that for any node that sends `idle`.
 """
 import argparse
 import concurrent.futures

@@ -2,7 +2,25 @@
  * Owns   the texts on a peer's card, when it has votes or a timer, and the variables of [R Fig.2].
  * Leaves their places to viz/paint/diagram/card.c, viz/paint/panes/peer_pane.c and
  *        viz/export/web/web_state.c.
- * In all functions, `id` is in 1..slots. A value that the peer does not report appears as "?". */
+ * In all functions, `id` is in 1..slots. A value that the peer does not report appears as "?".
+ *
+ * To add a field, such as `applied 7`:
+ * 1. viz/model/peer_card.h: add a name to `enum card_field`, and its text to `peer_card_field`
+ *    in peer_card.c. The terminal and the web page both get it from there.
+ * 2. viz/paint/diagram/card.c: give it a place in the terminal, at least on a large card, as
+ *    `paint_body` does for the log's length. `ringside play FILE --dump --size 160x50` shows
+ *    large cards.
+ * 3. viz/export/web/web_state.c: say in `has_field` when the page shows it.
+ * 4. Run `make test TESTS=peer_card`.
+ *
+ * To list a value among the variables of Figure 2 instead, add it to `enum peer_variable` and
+ * `peer_card_variable`. The peer pane and the playground then show it.
+ *
+ * If peers don't publish the value yet, first add it to `struct status_page`
+ * (shm/status_page.h). Ringside's Raft sets it in node/main_loop.c, and host/report/reporter.c
+ * sets it for users' nodes. A replay derives it from events in replay/record/apply_event.c; add
+ * it to the comparison in tests/replay/record/apply_event_test.c. Keyframes store it once it has
+ * a row in replay/format/record_tables.c. */
 #ifndef VIZ_MODEL_PEER_CARD_H
 #define VIZ_MODEL_PEER_CARD_H
 

@@ -1,4 +1,8 @@
-/* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
+/* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock.
+ *
+ * The dashboard delays its verdict on a wrong answer by up to a second, or a red header would
+ * give away an answer that is still on its way through the diagram. The peers are paused at
+ * once, and a recording gets the verdict at once. */
 #include "replay/model/summary/summary.h"
 #include "viz/paint/bar.h"
 #include "viz/view/lesson_strip.h"

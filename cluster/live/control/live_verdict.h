@@ -10,7 +10,11 @@
  *        cluster/live/load/live_check.h, their entries to cluster/live/control/live_record.h, and
  *        the exit code to ctl/runner/summary.h.
  * Always (LV1) the page has the first failure of the most serious kind, as the result of a run
- *              does. */
+ *              does.
+ *
+ * A crash does not pause the other peers, but a wrong answer does. A crash leaves its own
+ * evidence, and the next thing that a node's author wants to see is the election. The cause of a
+ * wrong answer is in the peers' states, which the next heartbeat may repair. */
 #ifndef CLUSTER_LIVE_CONTROL_LIVE_VERDICT_H
 #define CLUSTER_LIVE_CONTROL_LIVE_VERDICT_H
 

@@ -17,7 +17,16 @@
  * Always (SM1) the clock is not slowed while a load or another program waits for the peers, or
  *              while messages are held for manual delivery
  *        (SM2) a lower speed never makes slow motion faster
- *        -     slow motion writes no trace event, so it is no fault, and recordings lack it. */
+ *        -     slow motion writes no trace event, so it is no fault, and recordings lack it.
+ *
+ * The supervisor provides slow motion, not the dashboard. The dashboard would learn of a
+ * candidacy too late, and a dashboard that is killed or suspended would leave the clock slow.
+ * Slow motion pauses while another program waits for an answer. With a budget alone, each key
+ * would extend that wait, until `ringside put` gave up on the supervisor.
+ *
+ * `up` offers nodes virtual time. A node with the machine's clock would time out again and again
+ * while its messages crawl. `run` and `up --headless` keep the machine's clock, so that they
+ * still test the code that a node runs in production. */
 #ifndef CLUSTER_LIVE_CONTROL_SLOW_MOTION_H
 #define CLUSTER_LIVE_CONTROL_SLOW_MOTION_H
 

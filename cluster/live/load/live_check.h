@@ -12,7 +12,10 @@
  * Always (LC1) a wrong answer is reported only if the whole history is not linearizable
  *        (LC2) the window has a limit. If it gets there, or a round cannot decide, the state says
  *              for the rest of the run that some reads were not checked. The other keys are still
- *              checked (cluster/live/load/abandoned_keys.h). */
+ *              checked (cluster/live/load/abandoned_keys.h).
+ *
+ * Each round is a new process, which gets its copy for free and can be killed if it is slow. A
+ * long-lived checker would need its own channel from each client. */
 #ifndef CLUSTER_LIVE_LOAD_LIVE_CHECK_H
 #define CLUSTER_LIVE_LOAD_LIVE_CHECK_H
 

@@ -1,5 +1,9 @@
 /* cluster/sim/checks/leader_checks.c - compares a peer's decisions with the messages that it has
- * received. */
+ * received.
+ *
+ * An old reply fails a run only above the commit index. Blaming every old reply would find the
+ * bug in far more seeds, but a match index up to the commit index can do no harm, so a correct
+ * leader may take it from anywhere. */
 #include "cluster/sim/checks/leader_checks.h"
 
 #include "base/raft/time_scale.h"

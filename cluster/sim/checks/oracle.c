@@ -1,5 +1,20 @@
 /* cluster/sim/checks/oracle.c - the simulator's safety checker. It checks each safety rule as soon
- * as it has the necessary information. */
+ * as it has the necessary information.
+ *
+ * A user's node fails at these steps, before they do harm. Each has its rule, and what could
+ * follow:
+ * - match-index; a leader's match index covers an uncommitted entry of its term that the
+ *   follower lacks; the leader commits an entry that only a minority has
+ * - match-index; a reply from an older term raises a match index above the commit index; such a
+ *   commit could also follow
+ * - truncation; a follower deletes an acknowledged entry that conflicts with no leader's log;
+ *   such a commit could also follow
+ * - election-restriction; a peer votes for a candidate whose log is less up to date; the winner
+ *   overwrites a committed entry
+ * - leader-stability; with `check_quorum`, a working leader, or a peer that has just heard from
+ *   it, grants a vote or a pre-vote; a needless election, or a broken lease
+ * - configuration; with `thesis_membership`, two peers have equal logs but different voters; two
+ *   majorities that don't overlap */
 #include "cluster/sim/checks/oracle.h"
 
 #include "base/hash_table.h"

@@ -1,5 +1,10 @@
 /* cluster/sim/investigate/shrink.c - shrinks a failing plan. It removes lines by delta debugging
- * (Zeller and Hildebrandt 2002), and then tries small changes one by one. */
+ * (Zeller and Hildebrandt 2002), and then tries small changes one by one.
+ *
+ * A stall is shrunk with deadlines of two seconds. The run applies them, and the plan keeps its
+ * true deadlines. So nothing has to be restored, and limits that no plan names, such as the
+ * client's, also get shorter. If the result does not stall with the true deadlines, the search
+ * begins again with them. */
 #include "cluster/sim/investigate/shrink.h"
 
 #include "base/memory_check.h"

@@ -8,6 +8,9 @@ package main
 //
 // The layout of a cache is not a public interface, but it is the same in Go 1.19 and 1.26. If an entry is not found,
 // Go compiles its package again.
+//
+// The trusted build cache is part of the user's own Go cache. A separate one would compile the standard library once
+// more. If Go changes the layout of its cache, builds become slow, and a test fails.
 
 import (
 	"crypto/sha256"

@@ -1,6 +1,6 @@
 package main
 
-// This file rewrites the uses of the standard library, which is itself not rewritten (docs/go.md).
+// This file rewrites the uses of the standard library, which is itself not rewritten (docs/testing-a-library.md).
 
 import (
 	"fmt"

@@ -4,6 +4,9 @@ package course
 // If each one ruled a guess out, the labs with bugs would go unchecked. So it only adds a penalty, which is small if a
 // bug explains it well. A wrong guess would blame correct code, so even the best one needs more support than
 // penalty. Support comes from its name, and from the observations that it fits.
+//
+// No list of names is complete, and a name can mislead. So names only break ties. The calibration's failures only
+// warn, because the user's plan may lack their faults.
 
 import (
 	"reflect"

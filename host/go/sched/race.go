@@ -12,6 +12,11 @@ package sched
 //
 // Everything that orders goroutines in Go must then say so with Release and Acquire. A missing call is a false alarm,
 // whereas a needless one can only hide a race.
+//
+// Ringside hides from Go's race detector, instead of filtering its reports. Each report is slow, and the detector
+// then stops watching that address. Leaving our packages uninstrumented is not enough: the runtime still reports
+// their maps, and the standard library must be instrumented to catch an RPC whose arguments share the log. So
+// `--race` adds a file to the runtime, and the build fails if Go renames what that file uses.
 
 import (
 	"fmt"

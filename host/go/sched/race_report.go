@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// A Race is described in docs/node-protocol.md.
+// A Race is described in host/node/race_list.h.
 type Race struct {
 	Text      string    `json:"text"`
 	Functions string    `json:"functions"`

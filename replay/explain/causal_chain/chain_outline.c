@@ -1,4 +1,8 @@
-/* replay/explain/causal_chain/chain_outline.c - the table of outlines. */
+/* replay/explain/causal_chain/chain_outline.c - the table of outlines.
+ *
+ * A harm is a wrong answer or a lost write, and never a later line of the plan that fails, which
+ * may have another reason. Two leaders of one term also count, because that is what the museum's
+ * bugs with votes are there to show. */
 #include "replay/explain/causal_chain/chain_outline.h"
 
 #include "replay/explain/causal_chain/chain_rules.h"

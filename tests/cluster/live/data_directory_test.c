@@ -155,7 +155,7 @@ static void nodes_keep_their_size_voters_and_lock(void **state)
     shell("grep -q mine d/notes");
 }
 
-/* This uses the offsets of docs/storage.md. */
+/* This uses the offsets of cluster/live/data_marks.h. */
 static void later_format_is_not_taken_for_damage(void **state)
 {
     UNUSED(state);

@@ -53,7 +53,7 @@ static const struct loss {
 } losses[] = { { "a peer with a lost disk is replaced", "wipe-disk 2" },
                { "a peer with a damaged disk is replaced", "corrupt-disk 2" } };
 
-/* This is the procedure of docs/membership.md. */
+/* This is the procedure of docs/built-in-raft.md. */
 static void peer_is_replaced_under_load(void **state)
 {
     const struct loss *loss = *state;

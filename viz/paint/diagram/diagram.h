@@ -1,7 +1,10 @@
 /* viz/paint/diagram/diagram.h - the state of the cluster diagram while it is being drawn, and the
  * functions that draw its parts.
  * Owns   the record of the cells that marks and labels occupy.
- * Leaves the order of the parts to viz/paint/diagram/cluster_pane.c. */
+ * Leaves the order of the parts to viz/paint/diagram/cluster_pane.c.
+ *
+ * Peers are boxes, and each link has its own wire. Circles of Braille dots look grainy in a real
+ * terminal. With one trunk for a leader's wires, a reader cannot tell where a message is going. */
 #ifndef VIZ_PAINT_DIAGRAM_DIAGRAM_H
 #define VIZ_PAINT_DIAGRAM_DIAGRAM_H
 

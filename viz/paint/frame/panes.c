@@ -1,4 +1,10 @@
-/* viz/paint/frame/panes.c - the table of panes. */
+/* viz/paint/frame/panes.c - the table of panes.
+ *
+ * To add a pane:
+ * - fault/plan/pane.h: add a row to `PANE_LIST`.
+ * - viz/paint/frame/panes.c: add a row with the function key.
+ * - viz/paint/paint.h: declare the function that draws the pane.
+ * - viz/paint/panes/NAME_pane.c: define the function in this new file. */
 #include "viz/paint/frame/panes.h"
 
 #include "base/text.h"

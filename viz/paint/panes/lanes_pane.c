@@ -1,5 +1,8 @@
 /* viz/paint/panes/lanes_pane.c - the space-time diagram, newest row last. A message that arrives
- * promptly has only one row. A click on a row shows that moment of the recording. */
+ * promptly has only one row. A click on a row shows that moment of the recording.
+ *
+ * The lanes have a row for each event. On a time scale, all replies to a heartbeat would share
+ * one row, followed by many empty ones. */
 #include "viz/paint/panes/lane_text.h"
 #include "viz/paint/panes/space_time_cells.h"
 #include "viz/view/filter.h"
