@@ -2,6 +2,6 @@
 #ifndef BASE_VERSION_H
 #define BASE_VERSION_H
 
-#define RINGSIDE_VERSION "4.0" /* the newest version in CHANGELOG.md */
+#define RINGSIDE_VERSION "5.0" /* the newest version in CHANGELOG.md */
 
 #endif
