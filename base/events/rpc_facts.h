@@ -31,6 +31,7 @@ struct rpc_facts {
     bool has_match;    /* a reply says how far the logs match */
     bool has_snapshot; /* an RPC also carries one */
     int64_t term, id, match, commit;
+    int64_t lowest_index;  /* the lowest positive number that could be an index, or 0 */
     struct log_place prev; /* prevLogIndex and prevLogTerm, or lastLogIndex and lastLogTerm */
     struct log_place end;  /* the last entry of an AppendEntries, or `prev` if it has none */
 };

@@ -42,12 +42,14 @@ enum {
 struct meaning {
     unsigned field;
     bool excludes_entry_term; /* the member is certainly not the term of an entry */
+    bool may_be_index;        /* in a reply, it could say how far the logs match */
 };
 
 static struct meaning match_name(const char *name)
 {
     static const char no_entry_term[] =
         "@(type|term|msgid|inreplyto|ringside@(kind|summary)|*index)";
+    static const char no_index[] = "@(*@(count|num|seq|round|term|time)*|*id)";
     static const char *const patterns[RPC_FIELD_UNKNOWN] = {
         [RPC_FIELD_TERM] = "@(?(?)term|currentterm)",
         [RPC_FIELD_PREV_INDEX] = "@(prev?(ious)?(log)@(index|idx)|?(?)prefixlen?(gth))",
@@ -76,7 +78,12 @@ static struct meaning match_name(const char *name)
     unsigned field = 0;
     while (field < RPC_FIELD_UNKNOWN && fnmatch(patterns[field], letters, FNM_EXTMATCH) != 0)
         field++;
-    return (struct meaning){ field, fnmatch(no_entry_term, letters, FNM_EXTMATCH) == 0 };
+
+    bool may_be_index =
+        field == RPC_FIELD_MATCH || field == RPC_FIELD_LAST_INDEX ||
+        (field == RPC_FIELD_UNKNOWN && fnmatch(no_index, letters, FNM_EXTMATCH) != 0);
+    return (struct meaning){ field, fnmatch(no_entry_term, letters, FNM_EXTMATCH) == 0,
+                             may_be_index };
 }
 
 /* The patterns would cost more than the rest of a message, so remember their results. */
@@ -187,6 +194,7 @@ struct fields {
     json_t *of[RPC_FIELD_UNKNOWN + 1]; /* NULL if it is missing or null */
     uint32_t unknown_count;            /* of the members that are neither false nor null */
     uint64_t form, extras;             /* see struct rpc_reading */
+    int64_t lowest_index;              /* see struct rpc_facts */
     bool has_large_member, has_container, names_other_sender;
     char type[NAME_SIZE]; /* its letters */
 };
@@ -243,7 +251,12 @@ static void add_fields(json_t *object, uint32_t self, const struct field_names *
     json_object_foreach (object, name, value) {
         if (add_declared(names, name, object, fields)) continue;
 
-        unsigned field = field_of(name);
+        struct meaning meaning = meaning_of(name);
+        int64_t index = meaning.may_be_index ? json_integer_value(value) : 0;
+        if (index > 0 && (fields->lowest_index == 0 || index < fields->lowest_index))
+            fields->lowest_index = index;
+
+        unsigned field = meaning.field;
         bool is_taken =
             field < RPC_FIELD_COUNT && field != RPC_FIELD_TERM && names->of[field][0] != '\0';
         if (is_taken || (field == RPC_FIELD_TERM && fields->of[field] != NULL))
@@ -650,7 +663,8 @@ struct node_rpc rpc_fields_decode(json_t *line, uint32_t self, const struct rpc_
     struct rpc_facts *facts = &reading->facts;
     *facts = (struct rpc_facts){ .shape = obey_stated_kind(find_shape(&fields, reading), stated,
                                                            &fields),
-                                 .has_snapshot = is_set(fields.of[RPC_FIELD_SNAPSHOT]) };
+                                 .has_snapshot = is_set(fields.of[RPC_FIELD_SNAPSHOT]),
+                                 .lowest_index = fields.lowest_index };
     bool has_term = read_field(fields.of[RPC_FIELD_TERM], &facts->term) && facts->term >= 0;
     if (!has_term) facts->term = 0;
 

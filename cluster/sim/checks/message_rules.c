@@ -467,7 +467,9 @@ static void receive_append(struct message_rules *rules, uint32_t from, uint32_t 
 }
 
 /* Return the index up to which a reply claims the leader's log, or NO_INDEX. Some nodes answer each
- * heartbeat with success, so only entries or an index make a claim. */
+ * heartbeat with success, so only entries or an index make a claim. A node with a snapshot may
+ * acknowledge only that, so a lower number under any name limits the claim. It may be a next index,
+ * which is one too high. */
 static int64_t find_claim(const struct message_rules *rules, const struct rpc_facts *reply,
                           const struct pairing *pairing)
 {
@@ -481,7 +483,10 @@ static int64_t find_claim(const struct message_rules *rules, const struct rpc_fa
     if (claim == INT64_MAX) return NO_INDEX;
 
     const struct rpc_dialect *dialect = rules->config.dialect;
-    return reply->has_match && dialect->reads_match ? reply->match - dialect->match_offset : claim;
+    if (reply->has_match && dialect->reads_match) return reply->match - dialect->match_offset;
+
+    bool is_partial = reply->lowest_index > 0 && reply->lowest_index < claim;
+    return is_partial ? reply->lowest_index - 1 : claim;
 }
 
 static void accept_claim(struct message_rules *rules, uint32_t id, int64_t number, int64_t index)
