@@ -109,9 +109,15 @@ static void seeds_find_the_bug(void **state)
     const char *shrunk = strstr(found.out, "to run it: ");
     assert_non_null(shrunk);
     assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511s", smallest), 1);
+
+    /* only a stall may shrink to another failure, which the result then names */
+    char id[128];
+    bool is_stall = strcmp(invariant, "unmet-expectation") == 0;
+    snprintf(id, sizeof(id), "%s", result_text("distinct_failures.0.smallest_plan.id"));
     RUN_WITH_RESULT("sim", "--no-shrink", "--node", node, smallest);
-    assert_string_equal(result_text("failures.0.invariant"), invariant);
-    if (strcmp(invariant, "unmet-expectation") == 0)
+    assert_string_equal(result_text("failures.0.id"), id);
+    if (!is_stall) assert_string_equal(result_text("failures.0.invariant"), invariant);
+    if (is_stall)
         assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
 
     char *plan = file_read_text(smallest);

@@ -45,7 +45,7 @@ def read_steps():
 
 def cause_of(mutant, ringside, work):
     command = [ringside, "sim", *mutant.write(pathlib.Path(work, mutant.program.name)), HERE / "stalls.plan",
-               "--no-shrink", "--no-blame"]
+               "--no-shrink", "--no-blame", "--ignore", "leader-stability"]  # that rule would fail before the stall
     done = subprocess.run(command, capture_output=True, text=True, check=False, env={**os.environ, "TMPDIR": work})
     if done.returncode != 2:
         sys.exit(f"does not stall: {mutant.name}\n{done.stdout}{done.stderr}")

@@ -267,7 +267,8 @@ BEATS = rpc(2, "append", 1, prev_log_index=0, prev_log_term=0, leader_commit=0, 
 ACCEPTS, GRANTS = rpc(1, "appended", 1, success=True), rpc(3, "vote", 2, granted=True)
 FOR_N3 = dict(term=2, role="follower", voted_for="n3")
 RIVAL, LEAD_N3 = FOR_N3 | dict(role="candidate"), FOR_N3 | dict(role="leader")
-BEHIND = ELECTED + COPIED + [(4, 3, RIVAL), (4, 3, ASKS)]
+UNCOMMITTED = [(2, 1, dict(commit=0))]  # these scripts send no AppendEntries, so only reports can show commits
+BEHIND = ELECTED + UNCOMMITTED + COPIED + [(4, 3, RIVAL), (4, 3, ASKS)]
 LED = ELECTED + [(2, 2, UNDER_N1), (3, 1, BEATS), ("append", 2, ACCEPTS), ("request_vote", 2, FOR_N3),
                  ("request_vote", 2, GRANTS)]
 PRE_ASKS, PRE_GRANTS = ASKS | dict(type="pre_vote"), GRANTS | dict(type="pre_vote_reply")
@@ -319,9 +320,9 @@ SCRIPTS |= {
     "notes-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False))],
     "talks-to-refused-candidate": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False)), (6, 2, tells(3))],
     "votes-after-refusal": BEHIND + [(5, 2, FOR_N3), (5, 2, GRANTS | dict(granted=False)), (6, 2, GRANTS)],
-    "repeats-vote-after-write": ELECTED + [(3, 2, log(X) | dict(durable=0)), (4, 3, RIVAL), (4, 3, ASKS), (5, 2, FOR_N3),
+    "repeats-vote-after-write": ELECTED + [(3, 2, log(X) | dict(durable=0, commit=0)), (4, 3, RIVAL), (4, 3, ASKS), (5, 2, FOR_N3),
                                            (5, 2, GRANTS), (6, 2, dict(durable=1)), (7, 2, GRANTS)],
-    "ignores-unwritten-in-vote": ELECTED + [(3, 2, log(X) | dict(durable=0)), (4, 3, RIVAL), (4, 3, ASKS),
+    "ignores-unwritten-in-vote": ELECTED + [(3, 2, log(X) | dict(durable=0, commit=0)), (4, 3, RIVAL), (4, 3, ASKS),
                                             (5, 2, FOR_N3), (5, 2, GRANTS)],
     "deserts-leader": LED + [(4, 3, RIVAL), (4, 3, ASKS)],
     "deserts-silent-leader": LED + [(12, 3, RIVAL), (12, 3, ASKS)],
