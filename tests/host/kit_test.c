@@ -247,11 +247,14 @@ static void store_may_trail_the_library_but_not_its_snapshot(void **state)
     run_node("sim", "stale-snapshot", text);
     assert_contains(result_text("failures.0.id"), "restored-state-differs");
 
-    /* Until another command follows, a skipped one looks like a late one. */
+    /* Until another command follows, a skipped one looks like a late one. The closing check adds
+     * that command. */
 #define RESTART "cluster 1\nput a 1\nput a 2\nkill 1\nrestart 1\nwait 1s\n"
     const char *note = "the state machine of peer 1";
-    assert_contains(run_node("sim", "skips-after-restart", RESTART).out, note);
-    assert_null(strstr(run_node("sim", "applies-later", RESTART).out, note));
+    assert_int_equal(run_node("sim", "skips-after-restart", RESTART).code, EXIT_UNSAFE);
+    struct output late = run_node("sim", "applies-later", RESTART);
+    assert_passes(late);
+    assert_null(strstr(late.out, note));
     assert_int_equal(run_node("sim", "skips-after-restart", RESTART "put a 3\n").code, EXIT_UNSAFE);
 }
 

@@ -65,7 +65,7 @@ static void every_kind_has_a_text_in_every_voice(void **state)
                 struct trace_event event = { 0,   (uint16_t)kind, 3,        n[0],     n[1],
                                              'x', { n[2] },       { n[3] }, { n[4] }, { n[5] } };
                 assert_has_text(&(struct narration){ &event, voice, false, n[6], n[6], n[6], n[6],
-                                                     n[6], n[6] > 0 ? "x" : NULL });
+                                                     n[6], n[6] > 0 ? "x" : NULL, NULL });
             }
 }
 
