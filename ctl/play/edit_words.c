@@ -34,11 +34,13 @@ void edit_words_add_verdict(struct out *out, const struct recording *before,
                             const struct recording *now)
 {
     struct run_verdict verdict = recording_run_verdict(now);
+    enum judged earlier = recording_run_verdict(before).kind;
+    bool had_failed = earlier == JUDGED_FAILED || earlier == JUDGED_IDLE;
+
     if (verdict.reason[0] != '\0')
         out_add(out, "%s%s", verdict.kind == JUDGED_IDLE ? "the plan fails: " : "", verdict.reason);
     else if (verdict.kind == JUDGED_FAILED) add_failure(out, before, now);
-    else if (recording_run_verdict(before).kind != JUDGED_PASSED)
-        out_add(out, "the run no longer fails");
+    else if (had_failed) out_add(out, "the run no longer fails");
     else out_add(out, "the run passes");
 }
 

@@ -95,8 +95,8 @@ static const struct words_row {
     { { "help", "\x1b[31mred" },
       1,
       "",
-      "ringside help: unknown topic ' [31mred' (expected verbs, plans, a command or a word of a "
-      "plan)\n" },
+      "ringside help: unknown topic ' [31mred' (expected verbs, plans, failures, caveats, "
+      "coverage, a command or a word of a plan)\n" },
     { { "help", "partition" },
       0,
       "partition PEERS | PEERS [| PEERS...]\n    cut links between groups; cuts add up until heal\n"
