@@ -109,7 +109,7 @@ static void live_cluster_waits_while_its_past_is_changed(void **state)
     terminal_open(&terminal, 80, 24, (const char *const[]){ "up", "--preset", "lab", NULL });
     terminal_type(&terminal, "", "leads");
     terminal_type(&terminal, "\022", "simulation");
-    terminal_type(&terminal, "gK", "added");
+    terminal_type(&terminal, "gK", "passes"); /* ncurses would redraw only the end of "added" */
 
     json_t *before = terminal_ask(&terminal, "status\n");
     terminal_type(&terminal, "q", "Discard");
