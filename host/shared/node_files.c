@@ -68,15 +68,19 @@ static bool delete_leaf(int parent, const char *name)
     return unlinkat(parent, name, 0) == 0 || unlinkat(parent, name, AT_REMOVEDIR) == 0;
 }
 
-/* Delete the directory `name` in `root`, after moving its subdirectories up into `root`. They are
- * named after *moved, which counts them. */
-static void dissolve(int root, const char *name, uint64_t *moved)
+/* Delete the directory `name` in `parent`, and `levels` levels of subdirectories. Move deeper ones
+ * up into `root`. They are named after *moved, which counts them. */
+static void dissolve(int root, int parent, const char *name, unsigned levels, uint64_t *moved)
 {
-    DIR *directory = open_unlocked(root, name);
+    DIR *directory = open_unlocked(parent, name);
     if (directory == NULL) return;
 
     for (const char *child; (child = next_name(directory)) != NULL;) {
         if (delete_leaf(dirfd(directory), child)) continue;
+        if (levels > 0) {
+            dissolve(root, dirfd(directory), child, levels - 1, moved);
+            continue;
+        }
 
         char number[24];
         uint64_t unused = *moved;
@@ -87,12 +91,14 @@ static void dissolve(int root, const char *name, uint64_t *moved)
         if (renameat(dirfd(directory), child, root, number) == 0) *moved = unused;
     }
     closedir(directory);
-    delete_leaf(root, name);
+    delete_leaf(parent, name);
 }
 
-/* Flattening the tree needs no long paths, no recursion and only two descriptors at any depth. */
+/* Flattening the tree needs no long paths, and few descriptors at any depth. But its new names fail
+ * an `rm -r` that runs at the same time, so a tree of usual depth is deleted in place. */
 void node_files_clear(const char *directory)
 {
+    enum { LEVELS_IN_PLACE = 16 };
     DIR *root = open_unlocked(AT_FDCWD, directory);
     if (root == NULL) return;
 
@@ -101,7 +107,8 @@ void node_files_clear(const char *directory)
         moved_before = moved;
         rewinddir(root);
         for (const char *name; (name = next_name(root)) != NULL;)
-            if (!delete_leaf(dirfd(root), name)) dissolve(dirfd(root), name, &moved);
+            if (!delete_leaf(dirfd(root), name))
+                dissolve(dirfd(root), dirfd(root), name, LEVELS_IN_PLACE, &moved);
     } while (moved != moved_before);
     closedir(root);
 }

@@ -165,7 +165,7 @@ def main(ringside, count=None):
     mutants = {mutant.name: mutant for mutant in mutants_of(Course())}
     names = [line for line in (HERE / "lab_steps.txt").read_text().splitlines() if not line.startswith("#")]
     counts = collections.Counter()
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as work:
+    with tempfile.TemporaryDirectory() as work:
         for name in names[:int(count or len(names))]:
             check(mutants.get(name) or sys.exit(f"there is no such mutant: {name}"), ringside, pathlib.Path(work), counts)
         check_crowded(ringside, pathlib.Path(work), counts)

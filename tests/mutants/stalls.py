@@ -62,7 +62,7 @@ def main(ringside, *texts):
     steps = {name: step for name, step in read_steps().items() if any(text in name for text in texts or [""])}
 
     right = 0
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as work:
+    with tempfile.TemporaryDirectory() as work:
         for name, step in steps.items():
             cause = cause_of(mutants.get(name) or sys.exit(f"there is no such mutant: {name}"), ringside, work)
             if is_right(cause, step):

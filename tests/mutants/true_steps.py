@@ -400,7 +400,7 @@ def main(*arguments):
 
     plants = arguments[0] == "--plant"
     ringside, mode, *rest = arguments[plants:]
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as work:
+    with tempfile.TemporaryDirectory() as work:
         steps, log = run_ringside(ringside, mode, rest, pathlib.Path(work))
     if not steps:
         return "the verdict has no steps"

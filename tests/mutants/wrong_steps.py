@@ -38,7 +38,7 @@ def shows_wrong_step(mutant, failure, log):
 
 def judge(mutant, ringside):
     """Return whether a wrong step is shown, the number of steps, and the false ones."""
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as work:
+    with tempfile.TemporaryDirectory() as work:
         failure, log = mutant.explain(ringside, pathlib.Path(work), SEEDS)
     if failure is None:
         return None, 0, []
