@@ -1,9 +1,9 @@
 /* fault/interpreter/interpreter_closing.c - looks for lost writes after the last line of a plan.
  *
- * Unless a program's reports prove its stored values, only a read can show that a fault has lost a
- * write. A plan that ends without that read would pass. So the closing check repairs the faults,
- * and reads each key that has an acknowledged write. Only then does it write, to show that the
- * cluster has recovered. The caller checks the history again.
+ * Unless the state machine is Ringside's, only a read can show that a write is lost. Hashes cannot,
+ * because they also agree if all peers lose it. A plan that ends without that read would pass. So
+ * the closing check repairs the faults, and reads each key that has an acknowledged write. Only
+ * then does it write, to show that the cluster has recovered. The caller checks the history again.
  *
  * Only the leader answers, so a wrong value on a follower stays hidden. With `tour`, the check
  * therefore tries to elect each voter in turn, and reads the keys again. A peer need not win.
@@ -78,8 +78,8 @@ static bool has_lost_all_state(const struct interpreter *run)
     return has_crashed(&run->faults) && run->backend->is_volatile(run->backend->state);
 }
 
-/* A hash proves a node's values only if it is current. The next write makes it so, unless stopped
- * timers keep the commit from the followers. */
+/* Hashes show a follower's wrong values only if they are current. The next write makes them so,
+ * unless stopped timers keep the commit from the followers. */
 static bool awaits_hashes(const struct interpreter *run)
 {
     return run->conditions.has_timers && run->backend->has_uncompared_state(run->backend->state);
@@ -97,9 +97,7 @@ static bool may_hide_loss(const struct interpreter *run, const struct expect_vie
 
     /* reports that have never shown a commit cannot show its loss */
     bool sees_logs = coverage_shows_logs(coverage) && view->counts.commits > 0;
-    bool sees_values = program_has(coverage.program, RUNS_IN_OUR_PROGRAM) ||
-                       coverage_has(coverage, STATE_BIT(ENTRIES) | STATE_BIT(STATE_HASH));
-    return !sees_logs || !sees_values;
+    return !sees_logs || !program_has(coverage.program, RUNS_IN_OUR_PROGRAM);
 }
 
 static bool has_tour(const struct plan *plan)

@@ -50,6 +50,9 @@ static const struct row {
       .id = LOST },
     { "hashes show no loss until the entries are applied again", WRITTEN REBOOT, "",
       "skips-old-entries", .id = LOST },
+    { "stopped timers keep the hashes old", HAND REBOOT, "", "skips-old-entries", .id = LOST },
+    { "hashes agree if all peers drop a write", WRITTEN "wait logs equal\n" FAILOVER, "",
+      "drops-writes", .id = LOST },
     { "a peer cannot recover", WRITTEN "kill 1 2\n", "state", "cannot-recover", .id = "crash/" },
     { "one key cannot be read", WRITTEN "put a 1\nput z 1\n" REBOOT, "state", "loses-one-key",
       .id = OUTAGE },
@@ -171,10 +174,10 @@ static void check_gives_no_line_its_effect(void **state)
     assert_non_null(result_caveat("no-effect/5"));
 }
 
-static void logs_need_no_check(void **state)
+static void plan_without_fault_needs_no_check(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("a.plan", WRITTEN "wait logs equal\n" FAILOVER);
+    const char *plan = sandbox_file("a.plan", WRITTEN "wait logs equal\n");
     assert_int_equal(RUN_WITH_RESULT("sim", NODE, plan).code, EXIT_OK);
     assert_int_equal(result_number("counts.operations_ok"), 1);
 }
@@ -193,7 +196,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(probe_makes_up_for_no_refused_write),
         IN_SANDBOX_FAILED(check_gives_no_line_its_effect),
-        IN_SANDBOX(logs_need_no_check),
+        IN_SANDBOX(plan_without_fault_needs_no_check),
         IN_SANDBOX(terminal_names_the_check),
     };
     GROUP_TESTS(tests);

@@ -29,6 +29,11 @@ class Raft(raft.Raft):
         if "skips-old-entries" not in sys.argv or self.old_count < 0:
             super().apply(term, command)
 
+    def execute(self, operation, key, **values):
+        if "drops-writes" in sys.argv and operation == "write":
+            return {"type": "write_ok"}
+        return super().execute(operation, key, **values)
+
     def refuses(self, operation, key, value=None, **others):
         has_failed_over = len(self.log) > 1 and self.log[1][0] < self.current_term
         if "turns-read-only" in sys.argv:
