@@ -15,6 +15,7 @@
 #define REBOOT "kill all\nrestart all\n"
 #define LOADED "cluster 3\nput x 1\nload put+get 4/s clients 2\nwait 1s\n"
 #define FAILOVER "kill leader\nrestart all\n"
+#define READ_FOR_LONG WRITTEN FAILOVER "load get 2/s clients 1\nwait 45s\n"
 #define HAND "cluster 3 preset hand\ntimeout 1\nput x 1\n"
 #define NO_LOGS "entries last commit applied match_index next_index state_hash"
 
@@ -105,8 +106,7 @@ static const struct row {
     { "quick reads do not reset the time",
       WRITTEN FAILOVER "repeat 45\nput y 1 nowait\nget x\nwait 990ms\nend\nkill all\n", "",
       "turns-read-only", .id = OUTAGE },
-    { "only reads are asked for", WRITTEN FAILOVER "load get 2/s clients 1\nwait 45s\n",
-      .node = "turns-read-only" },
+    { "only reads are asked for", READ_FOR_LONG, .node = "" },
     { "a probe spares the plan's keys",
       "cluster 3\nput 0 7\nevery 1s cas 0 5 6\nwait 40s\nexpect value 0 7\n", .node = "" },
 
@@ -165,6 +165,15 @@ static void probe_makes_up_for_no_refused_write(void **state)
     assert_true(result_number("counts.put_ok") > 0);
 }
 
+static void reads_leave_the_first_write_to_the_check(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", READ_FOR_LONG);
+    struct output output = RUN_WITH_RESULT("sim", NODE "turns-read-only", plan, "--no-shrink");
+    assert_contains(result_text("failures.0.id"), OUTAGE);
+    assert_contains(output.out, "found by the closing check");
+}
+
 static void check_gives_no_line_its_effect(void **state)
 {
     UNUSED(state);
@@ -195,6 +204,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(probe_makes_up_for_no_refused_write),
+        IN_SANDBOX_FAILED(reads_leave_the_first_write_to_the_check),
         IN_SANDBOX_FAILED(check_gives_no_line_its_effect),
         IN_SANDBOX(plan_without_fault_needs_no_check),
         IN_SANDBOX(terminal_names_the_check),
