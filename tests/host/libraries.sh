@@ -224,7 +224,12 @@ pysyncobj() {
     needs_version python3-pysyncobj 0.3.11
     dir=examples/pysyncobj
     passes sim --seeds 1..1 --twice --buggify none --node "$dir/node.py" $dir/replication.plan
-    passes sim --buggify none --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
+
+    # each turn of the plan ends; the closing check then heals the old leader, which meets the bug of snapshot.plan
+    expect 3 state-machine-safety/commits-superseded sim --no-shrink --buggify none --ignore commit-quorum --ignore match-index \
+        --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
+    says 'found by the closing check'
+
     printf '%s\n' 'cluster 3' 'put x 1' 'wait 1s' 'drop 100% of AppendEntries-granted' 'propose a on leader' \
         'expect commits = 0 for 300ms' >"$work/kinds.plan"
     passes sim --buggify none --node $dir/node.py "$work/kinds.plan"
