@@ -34,7 +34,7 @@ static void deep_and_locked_folders_are_deleted(void **state)
     assert_int_equal(access(sandbox_path("kept"), F_OK), 0);
 }
 
-/* A script may delete its TMPDIR while a late janitor works there. A new name would make it fail. */
+/* A script may delete its TMPDIR while a late janitor works there. A new name would fail it. */
 static void usual_folders_get_no_new_names(void **state)
 {
     UNUSED(state);
