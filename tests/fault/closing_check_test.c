@@ -169,7 +169,8 @@ static void reads_leave_the_first_write_to_the_check(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", READ_FOR_LONG);
-    struct output output = RUN_WITH_RESULT("sim", NODE "turns-read-only", plan, "--no-shrink");
+    const char *node = NODE "turns-read-only";
+    struct output output = RUN_WITH_RESULT("sim", node, plan, "--no-shrink");
     assert_contains(result_text("failures.0.id"), OUTAGE);
     assert_contains(output.out, "found by the closing check");
 }
